@@ -26,6 +26,7 @@ import dev.pharos.wire.proto.authpb.Role;
 import dev.pharos.wire.proto.authpb.User;
 import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;
+import dev.pharos.wire.proto.leasepb.Lease;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,7 +61,7 @@ public final class AppliedStateReader {
     public List<StoredLease> leases() {
         List<StoredLease> leases = new ArrayList<>();
         forEach(ColumnFamily.LEASE, (key, row) -> {
-            var stored = parse(dev.pharos.wire.proto.leasepb.Lease.parser(), row, "the column family for leases");
+            Lease stored = parseLease(row);
             leases.add(new StoredLease(stored.getID(), stored.getTTL(), stored.getRemainingTTL()));
         });
         return leases;
@@ -68,14 +69,16 @@ public final class AppliedStateReader {
 
     /** Passes each lease whose user is known to a visitor. */
     public void forEachLeaseOwner(BiConsumer<Long, Tenant> visitor) {
-        byte[] prefix = AppliedStateWriter.LEASE_OWNER;
-        forEach(ColumnFamily.META, (key, user) -> {
-            if (Arrays.mismatch(key, prefix) == prefix.length) {
-                visitor.accept(
-                        ByteBuffer.wrap(key).getLong(prefix.length),
-                        new Tenant(Tenant.Kind.USER, new String(user, UTF_8)));
+        forEach(ColumnFamily.LEASE, (key, row) -> {
+            Lease stored = parseLease(row);
+            if (!stored.getOwner().isEmpty()) {
+                visitor.accept(stored.getID(), new Tenant(Tenant.Kind.USER, stored.getOwner()));
             }
         });
+    }
+
+    private static Lease parseLease(byte[] row) {
+        return parse(Lease.parser(), row, "the column family for leases");
     }
 
     public Set<Alarm> alarms() {

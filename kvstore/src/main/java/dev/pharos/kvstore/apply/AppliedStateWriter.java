@@ -35,7 +35,7 @@ public final class AppliedStateWriter implements AlarmPersistence, AuthPersisten
     static final byte[] AUTH_ENABLED = "authEnabled".getBytes(UTF_8);
     static final byte[] AUTH_REVISION = "authRevision".getBytes(UTF_8);
     static final byte[] DOWNGRADE = "downgrade".getBytes(UTF_8);
-    static final byte[] LEASE_OWNER = "leaseOwner/".getBytes(UTF_8);
+
     private static final byte[] LIMIT_ENFORCED = "limitEnforced".getBytes(UTF_8);
     private static final byte[] REMOVED = "removed".getBytes(UTF_8);
     private static final byte[] EMPTY = {};
@@ -91,9 +91,10 @@ public final class AppliedStateWriter implements AlarmPersistence, AuthPersisten
         replacedBySnapshot = true;
     }
 
-    void save(StoredLease lease) {
+    void save(StoredLease lease, String owner) {
         var row = dev.pharos.wire.proto.leasepb.Lease.newBuilder()
                 .setID(lease.id())
+                .setOwner(owner)
                 .setTTL(lease.ttlSeconds())
                 .setRemainingTTL(lease.remainingSeconds());
         store.stage(ColumnFamily.LEASE, bigEndian(lease.id()), row.build().toByteArray());
@@ -101,22 +102,6 @@ public final class AppliedStateWriter implements AlarmPersistence, AuthPersisten
 
     void deleteLease(long id) {
         store.stageRemoval(ColumnFamily.LEASE, bigEndian(id));
-    }
-
-    /** Stores the user that requested a lease. etcd's format has no such field, so snapshots omit it. */
-    void saveOwner(long id, String user) {
-        store.stage(ColumnFamily.META, ownerKey(id), user.getBytes(UTF_8));
-    }
-
-    void deleteOwner(long id) {
-        store.stageRemoval(ColumnFamily.META, ownerKey(id));
-    }
-
-    private static byte[] ownerKey(long id) {
-        return ByteBuffer.allocate(LEASE_OWNER.length + Long.BYTES)
-                .put(LEASE_OWNER)
-                .putLong(id)
-                .array();
     }
 
     @Override

@@ -41,7 +41,7 @@ final class CommandExecutor {
         this.cluster = parts.cluster();
         this.persistence = parts.persistence();
         this.headerFactory = parts.headerFactory();
-        this.leaseCommands = new LeaseCommands(parts.leases(), parts.persistence());
+        this.leaseCommands = new LeaseCommands(parts.leases(), parts.auth(), parts.persistence());
         this.authCommands = new AuthCommands(parts.auth(), parts.leases());
         this.clusterCommands = new ClusterCommands(parts.cluster(), parts.alarms());
     }

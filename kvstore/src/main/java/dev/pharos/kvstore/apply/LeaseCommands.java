@@ -1,6 +1,7 @@
 package dev.pharos.kvstore.apply;
 
 import dev.pharos.kvstore.apply.CommandExecutor.CommandContext;
+import dev.pharos.kvstore.auth.AuthStore;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.lease.LeaseStore.StoredLease;
 import dev.pharos.wire.internal.Tenant;
@@ -19,10 +20,12 @@ import java.util.Optional;
 /** Applies the granting, revoking and checkpointing of leases. */
 final class LeaseCommands {
     private final LeaseStore leases;
+    private final AuthStore auth;
     private final AppliedStateWriter persistence;
 
-    LeaseCommands(LeaseStore leases, AppliedStateWriter persistence) {
+    LeaseCommands(LeaseStore leases, AuthStore auth, AppliedStateWriter persistence) {
         this.leases = leases;
+        this.auth = auth;
         this.persistence = persistence;
     }
 
@@ -43,10 +46,10 @@ final class LeaseCommands {
 
     private AppliedResult grant(LeaseGrantRequest request, String user, CommandContext command) {
         StoredLease lease = leases.grant(request.getID(), request.getTTL());
-        persistence.save(lease);
-        if (!user.isEmpty()) {
-            leases.assign(lease.id(), new Tenant(Tenant.Kind.USER, user));
-            persistence.saveOwner(lease.id(), user);
+        String owner = auth.state().ownerName(user);
+        persistence.save(lease, owner);
+        if (!owner.isEmpty()) {
+            leases.assign(lease.id(), new Tenant(Tenant.Kind.USER, owner));
         }
         return AppliedResult.of(LeaseGrantResponse.newBuilder()
                 .setHeader(command.header())
@@ -57,9 +60,7 @@ final class LeaseCommands {
 
     /** All keys of the lease are deleted in one revision, in key order. */
     private AppliedResult revoke(LeaseRevokeRequest request, CommandContext command) {
-        if (leases.hasOwner(request.getID())) {
-            persistence.deleteOwner(request.getID());
-        }
+
         for (Bytes key : leases.revoke(request.getID())) {
             command.txn().delete(KeyRange.single(key));
         }
@@ -70,7 +71,8 @@ final class LeaseCommands {
 
     private AppliedResult checkpoint(LeaseCheckpointRequest request, CommandContext command) {
         for (LeaseCheckpoint checkpoint : request.getCheckpointsList()) {
-            leases.checkpoint(checkpoint.getID(), checkpoint.getRemainingTTL()).ifPresent(persistence::save);
+            leases.checkpoint(checkpoint.getID(), checkpoint.getRemainingTTL())
+                    .ifPresent(lease -> persistence.save(lease, leases.ownerOf(lease.id())));
         }
         return AppliedResult.of(
                 LeaseCheckpointResponse.newBuilder().setHeader(command.header()).build());

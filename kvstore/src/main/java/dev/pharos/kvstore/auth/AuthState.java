@@ -1,11 +1,13 @@
 package dev.pharos.kvstore.auth;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.formats.internal.ApplicationRole;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.authpb.Role;
 import dev.pharos.wire.proto.authpb.User;
 import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -35,6 +37,8 @@ public final class AuthState {
     private final Map<String, User> users;
     private final Map<String, Role> roles;
     private final Map<String, UserPermissions> permissions = new ConcurrentHashMap<>();
+
+    private final Map<String, List<KeyRange>> chargedRanges = new ConcurrentHashMap<>();
 
     public AuthState(boolean isEnabled, long revision, Map<String, User> users, Map<String, Role> roles) {
         this.isEnabled = isEnabled;
@@ -98,6 +102,28 @@ public final class AuthState {
         return user == null
                 ? merge(name, List.of())
                 : permissions.computeIfAbsent(name, same -> merge(name, user.getRolesList()));
+    }
+
+    /** Returns whether a name is that of an application, regardless of its current users. */
+    public boolean isApplication(String name) {
+        Role role = roles.get(name);
+        return role != null && ApplicationRole.isApplication(name, role.getKeyPermissionList());
+    }
+
+    /** Returns the name under which a user has its leases and its quota. The users of an application share both. */
+    public String ownerName(String user) {
+        return isEnabled ? permissionsOf(user).application().orElse(user) : user;
+    }
+
+    /** Returns the keys that count against the quota of a user or an application.  */
+    public List<KeyRange> chargedRanges(String owner) {
+        return chargedRanges.computeIfAbsent(
+                owner,
+                same -> isApplication(owner)
+                        ? merge(owner, List.of(owner)).writableRanges().stream()
+                                .filter(range -> !ApplicationRole.isShared(owner, range))
+                                .toList()
+                        : permissionsOf(owner).writableRanges());
     }
 
     /** The role root can be granted without having been added. */

@@ -8,6 +8,7 @@ import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +87,28 @@ public final class Authorizer implements Rpc.Footprint {
         }
     }
 
+    /** Requires the role root or the role of a backup. */
+    public void requireBackup() {
+        if (isRoot() || !permissions().mayBackUp()) {
+            requireRoot();
+        } else {
+            requireCurrentUser();
+            hasUsedGrant = true;
+        }
+    }
+
+    /**
+     * Rejects the use of another application's lease. etcd has no such rule, so it must only be checked before a
+     * proposal.
+     */
+    public void requireLeaseOwner(long id) {
+        String owner = isRoot() ? "" : leases.ownerOf(id);
+        if (!owner.isEmpty() && !permissions().application().equals(Optional.of(owner)) && state.isApplication(owner)) {
+            throw denied(
+                    "the lease " + Long.toHexString(id) + " belongs to another application; grant a lease of your own");
+        }
+    }
+
     @Override
     public void readUser(String name) {
         if (!isRoot() && !user().equals(name)) {
@@ -106,7 +129,7 @@ public final class Authorizer implements Rpc.Footprint {
     public void require(Access access, KeyRange range) {
         requireCurrentUser();
         if (state.isEnabled() && !permissions().allows(access, range)) {
-            throw denied(permissions().explain(access, range.toShortString()));
+            throw denied(permissions().explain(access, range));
         }
         hasUsedGrant = true;
     }

@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.auth;
 
+import dev.pharos.formats.internal.ApplicationKeys;
+import dev.pharos.formats.internal.ApplicationRole;
 import dev.pharos.kvstore.validation.KeyRangeSet;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.authpb.Role;
@@ -7,6 +9,7 @@ import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -20,6 +23,7 @@ public final class UserPermissions {
     private final String user;
     private final List<Role> roles;
     private final boolean isRoot;
+    private final Optional<String> application;
     private final KeyRangeSet readable;
     private final KeyRangeSet writable;
 
@@ -35,6 +39,10 @@ public final class UserPermissions {
         this.roles = List.copyOf(roles);
         this.isRoot =
                 roles.stream().anyMatch(role -> role.getName().toStringUtf8().equals(AuthState.ROOT));
+        this.application = Optional.of(ApplicationKeys.nameOfUser(user))
+                .filter(name -> roles.stream()
+                        .anyMatch(role -> role.getName().toStringUtf8().equals(name)
+                                && ApplicationRole.isApplication(name, role.getKeyPermissionList())));
         this.readable = merge(Access.READ);
         this.writable = merge(Access.WRITE);
     }
@@ -94,6 +102,27 @@ public final class UserPermissions {
                 : roles.stream().map(UserPermissions::describe).collect(Collectors.joining("; "));
         return describeUser() + " may not " + access.verb() + " " + shorten(keys, 2 * MAX_NAME_CHARS) + "; "
                 + shorten(grants, MAX_GRANTS_CHARS);
+    }
+
+    /** Explains a denial. For an application, the explanation names the command that grants the permission. */
+    String explain(Access access, KeyRange keys) {
+        return application
+                .map(name -> describeUser() + " may not " + access.verb() + " "
+                        + shorten(keys.toShortString(), 2 * MAX_NAME_CHARS) + "; "
+                        + shorten(ApplicationRole.remedy(name, keys, access == Access.WRITE), MAX_GRANTS_CHARS))
+                .orElseGet(() -> explain(access, keys.toShortString()));
+    }
+
+    /** Returns the application whose credentials this user is. Other users with its role do not count. */
+    public Optional<String> application() {
+        return application;
+    }
+
+    boolean mayBackUp() {
+        return roles.stream()
+                        .anyMatch(role ->
+                                ApplicationRole.hasPrefix(role.getKeyPermissionList(), ApplicationRole.BACKUP_MARKER))
+                && allows(Access.READ, KeyRange.all());
     }
 
     String describeUser() {

@@ -274,14 +274,11 @@ public final class LeaseStore {
         }
     }
 
-    /**
-     * Returns whether the tenant that requested a lease is known.
-     *
-     * @throws RequestRejectedException if there is no such lease
-     */
-    public boolean hasOwner(long id) {
+    /** Returns the application or user that requested a lease; empty if that is unknown or the lease does not exist. */
+    public String ownerOf(long id) {
         synchronized (lock) {
-            return leases.hasOwner(slotOf(id));
+            int slot = leases.find(id);
+            return slot == LeaseTable.NONE ? "" : leases.userOf(slot);
         }
     }
 

@@ -109,8 +109,9 @@ final class LeaseTable extends SlotHashTable {
         }
     }
 
-    boolean hasOwner(int slot) {
-        return owners[slot] != null;
+    String userOf(int slot) {
+        Owner owner = owners[slot];
+        return owner != null && owner.tenant.kind() == Tenant.Kind.USER ? owner.tenant.name() : "";
     }
 
     List<Long> withoutKeysOf(Tenant tenant, int max) {

@@ -205,7 +205,10 @@ public final class KvOperations {
 
     /** Deletes the keys of a lock's holder, and lets the next holder begin before that is committed. */
     public CompletionStage<ReleaseResponse> release(Principal principal, ReleaseRequest request) {
-        return gate.propose(principal, LockReleases.commandOf(request), TxnResponse.class)
+        return gate.propose(
+                        principal,
+                        LockReleases.commandOf(request, LeaseOwnership.isHolder(member, principal, request)),
+                        TxnResponse.class)
                 .thenApply(result -> ReleaseResponse.newBuilder()
                         .setHeader(result.getHeader())
                         .setDeleted(result.getSucceeded())

@@ -20,7 +20,6 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseStatus;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,9 +45,6 @@ public final class LeaseOperations {
 
     private final RenewalBatcher batcher = new RenewalBatcher(this::renewAll);
 
-    /** Every user may access a lease without keys, so lease ids must be unpredictable. */
-    private final SecureRandom ids = new SecureRandom();
-
     public LeaseOperations(MemberContext member, LeaseRenewals renewals, WriteGate gate, LeaderForwarder leader) {
         this.leader = leader;
         this.member = member;
@@ -59,9 +55,9 @@ public final class LeaseOperations {
 
     /** Grants a lease and chooses its id if the request has none. */
     public CompletionStage<LeaseGrantResponse> grant(Principal principal, LeaseGrantRequest request) {
-        LeaseGrantRequest withId = request.getID() != 0
-                ? request
-                : request.toBuilder().setID(ids.nextLong(1, Long.MAX_VALUE)).build();
+        LeaseGrantRequest withId = request.toBuilder()
+                .setID(LeaseOwnership.chooseId(member, principal, request.getID()))
+                .build();
         InternalRaftRequest.Builder command = InternalRaftRequest.newBuilder().setLeaseGrant(withId);
         return gate.propose(principal, command, LeaseGrantResponse.class).thenApply(granted -> {
             // The log entry contains the user, but the client's address is available only on this member.

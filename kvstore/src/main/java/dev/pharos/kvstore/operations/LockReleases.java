@@ -30,17 +30,32 @@ final class LockReleases {
     @GuardedBy("this")
     private final SetMultimap<Long, Bytes> keysByRevision = LinkedHashMultimap.create();
 
-    /** Returns the command that deletes the keys if all of them have the create revision. */
-    static InternalRaftRequest.Builder commandOf(ReleaseRequest release) {
+    /**
+     * Returns the command that deletes the keys if all of them have the create revision.
+     *
+     * @param isHolder whether the holder itself releases the keys. Only then is the command marked, and it deletes the
+     *     remaining keys even if one of them disappears in the meantime
+     */
+    static InternalRaftRequest.Builder commandOf(ReleaseRequest release, boolean isHolder) {
+        TxnRequest.Builder txn = deletionOf(release.getKeysList(), release.getCreateRevision());
+        if (isHolder && release.getKeysCount() > 1) {
+            release.getKeysList()
+                    .forEach(key -> txn.addFailureBuilder()
+                            .setRequestTxn(deletionOf(List.of(key), release.getCreateRevision())));
+        }
+        return InternalRaftRequest.newBuilder().setTxn(txn.build()).setIsLockRelease(isHolder);
+    }
+
+    private static TxnRequest.Builder deletionOf(List<ByteString> keys, long createRevision) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
-        for (ByteString key : release.getKeysList()) {
+        for (ByteString key : keys) {
             txn.addCompareBuilder()
                     .setKey(key)
                     .setTarget(Compare.CompareTarget.CREATE)
-                    .setCreateRevision(release.getCreateRevision());
+                    .setCreateRevision(createRevision);
             txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(key);
         }
-        return InternalRaftRequest.newBuilder().setTxn(txn.build()).setIsLockRelease(true);
+        return txn;
     }
 
     /** Remembers the entry if it is a release, and then returns the create revision of its keys. */

@@ -19,6 +19,7 @@ import dev.pharos.wire.proto.etcdserverpb.Request;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>requires that the user still exists;
  *   <li>rejects changes of the read-only copies of other sites ({@link CopyGuard});
  *   <li>rejects a command that is too expensive to apply ({@link ApplyCost});
+ *   <li>rejects the use of another application's lease ({@link LeaseOwnership});
  *   <li>applies the quotas of the tenant and of the prefixes ({@link TenantQuotas});
  *   <li>delays a writer that fills the history too fast ({@link HistoryThrottle});
  *   <li>lets expensive commands take turns ({@link ApplyQueue});
@@ -61,6 +63,7 @@ public final class WriteGate {
     private final TenantQuotas quotas;
     private final QuotaEnforcer space;
     private final Listener listener;
+    private final Executor timer;
 
     /** There are two queues, so that ordinary transactions do not wait behind the expensive ones of their tenant. */
     private final ApplyQueue ordinary;
@@ -91,6 +94,7 @@ public final class WriteGate {
         this.quotas = quotas;
         this.space = space;
         this.listener = listener;
+        this.timer = timer;
     }
 
     /** Proposes a command of the v3 API, and returns its response. A rejection fails the stage. */
@@ -122,7 +126,12 @@ public final class WriteGate {
             Tenant tenant = principal.tenant();
             Supplier<CompletionStage<T>> queued =
                     () -> inTurn(tenant, cost, () -> space.admit(tenant, changes, proposal));
-            return quotas.admit(tenant, changes, () -> space.throttle(tenant, changes, queued));
+            return LeaseOwnership.check(
+                    member,
+                    principal.caller(),
+                    changes,
+                    timer,
+                    () -> quotas.admit(tenant, changes, () -> space.throttle(tenant, changes, queued)));
         });
     }
 

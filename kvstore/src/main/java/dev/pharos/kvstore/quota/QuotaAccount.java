@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.quota;
 
+import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.formats.internal.Quota;
 import dev.pharos.formats.internal.Quota.Kind;
 import dev.pharos.formats.internal.Quota.Limit;
@@ -27,6 +28,8 @@ import java.util.stream.Collectors;
 final class QuotaAccount {
     /** A transaction whose condition fails looks like a cleanup, too. */
     private static final int MAX_CLEANUPS_PER_SECOND = 200;
+
+    private static final int MAX_RECEIPT_BYTES = 64;
 
     private final Rate cleanups = new Rate();
     private volatile Quota quota;
@@ -134,7 +137,7 @@ final class QuotaAccount {
         }
         for (Map.Entry<Bytes, PutRequest> put : byKey.entrySet()) {
             written += put.getKey().length() + put.getValue().getValue().size();
-            if (limitsStore) {
+            if (limitsStore && !isFixedBookkeeping(put.getKey(), put.getValue())) {
                 IndexCursor old = view.cursor(KeyRange.single(put.getKey()));
                 boolean exists = old.nextLive();
                 newKeys += exists ? 0 : 1;
@@ -211,7 +214,7 @@ final class QuotaAccount {
         Bytes name = quota.subject().name();
         return switch (quota.subject().kind()) {
             case PREFIX -> List.of(KeyRange.prefix(name));
-            case USER -> state.auth().state().permissionsOf(name.toUtf8()).writableRanges();
+            case USER -> state.auth().state().chargedRanges(name.toUtf8());
             case ADDRESS -> List.of();
         };
     }
@@ -258,5 +261,16 @@ final class QuotaAccount {
         leases.addAll(found);
         leases.addAll(leasesSinceCount);
         leasesSinceCount.clear();
+    }
+
+    /** An application at its limit must still be able to update its counters exactly once. */
+    private boolean isFixedBookkeeping(Bytes key, PutRequest put) {
+        return put.getLease() == 0
+                && put.getValue().size() <= MAX_RECEIPT_BYTES
+                && quota.subject().kind() == Kind.USER
+                && ApplicationKeys.of(
+                                Optional.empty(),
+                                Optional.of(quota.subject().name().toUtf8()))
+                        .isFixedBookkeeping(key);
     }
 }

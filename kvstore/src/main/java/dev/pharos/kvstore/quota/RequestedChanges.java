@@ -9,7 +9,9 @@ import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +110,15 @@ public final class RequestedChanges implements Rpc.Footprint {
     /** Returns an empty key if there are no puts. */
     public ByteString firstPutKey() {
         return puts.isEmpty() ? ByteString.EMPTY : puts.get(0).getKey();
+    }
+
+    /** Returns the leases that the write revokes, or to which it may attach keys. */
+    public Set<Long> leases() {
+        Set<Long> leases = new HashSet<>();
+        puts.forEach(put -> leases.add(put.getLease()));
+        leases.add(revokedLease);
+        leases.remove(0L);
+        return leases;
     }
 
     public List<KeyRange> deletions() {

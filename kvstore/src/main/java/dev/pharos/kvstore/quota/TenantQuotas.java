@@ -198,7 +198,7 @@ public final class TenantQuotas implements ChangeBatchListener {
         }
         Map<QuotaAccount, Demand> demands = new HashMap<>();
         puts.forEach((account, own) -> demands.put(account, account.demandOf(own, false, 0, view)));
-        QuotaAccount ofTenant = current.all().get(Subject.of(tenant));
+        QuotaAccount ofTenant = current.all().get(subjectOf(tenant));
         if (ofTenant != null) {
             demands.put(
                     ofTenant,
@@ -283,9 +283,17 @@ public final class TenantQuotas implements ChangeBatchListener {
         nextCountNanos = startNanos + PAUSE_FACTOR * (nanoClock.getAsLong() - startNanos);
     }
 
+    private Subject subjectOf(Tenant tenant) {
+        return Subject.of(
+                tenant.kind() == Tenant.Kind.USER
+                        ? new Tenant(
+                                Tenant.Kind.USER, state.get().auth().state().ownerName(tenant.name()))
+                        : tenant);
+    }
+
     /** Returns whether a tenant has a quota of its own. */
     public boolean limits(Tenant tenant) {
-        return accounts.all().containsKey(Subject.of(tenant));
+        return accounts.all().containsKey(subjectOf(tenant));
     }
 
     /** Returns the quotas that limit the watches of a tenant, or those that start at a key. */
@@ -295,7 +303,7 @@ public final class TenantQuotas implements ChangeBatchListener {
             return List.of();
         }
         List<Quota> quotas = new ArrayList<>();
-        Optional.ofNullable(current.all().get(Subject.of(tenant))).ifPresent(account -> quotas.add(account.quota()));
+        Optional.ofNullable(current.all().get(subjectOf(tenant))).ifPresent(account -> quotas.add(account.quota()));
         current.ofPrefixes().forEachPrefixOf(key, account -> quotas.add(account.quota()));
         quotas.removeIf(quota -> !quota.limits().containsKey(Limit.WATCHES));
         return quotas;

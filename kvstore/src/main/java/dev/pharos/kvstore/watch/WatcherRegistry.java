@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.watch;
 
+import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.model.PrefixMap;
 import dev.pharos.kvstore.watch.IntervalTree.CompactLists;
@@ -116,7 +117,8 @@ final class WatcherRegistry {
         WatchStreamState stream = watcher.range.stream;
         // Quotas leave out the watches with which the server waits for locks.
         if (!stream.options.address().isEmpty()) {
-            watchersByTenant.merge(stream.tenant, change, (count, more) -> count + more == 0 ? null : count + more);
+            watchersByTenant.merge(
+                    payerOf(stream.tenant), change, (count, more) -> count + more == 0 ? null : count + more);
             watchersByPrefix.forEachPrefixOf(watcher.range.range().key(), count -> count.addAndGet(change));
         }
         if (watcher.has(WatchFlag.PREVIOUS)) {
@@ -138,10 +140,15 @@ final class WatcherRegistry {
         stream.countedSlow = current;
     }
 
+    /** The users of an application share its quota. */
+    private static Tenant payerOf(Tenant tenant) {
+        return new Tenant(tenant.kind(), ApplicationKeys.nameOfUser(tenant.name()));
+    }
+
     /** Returns the number of watchers that count against a quota. */
     int watchersOf(Quota.Subject subject) {
         if (subject.kind() != Quota.Kind.PREFIX) {
-            return watchersByTenant.getOrDefault(subject.tenant(), 0);
+            return watchersByTenant.getOrDefault(payerOf(subject.tenant()), 0);
         }
         AtomicInteger count = watchersByPrefix.get(subject.name());
         if (count == null) {

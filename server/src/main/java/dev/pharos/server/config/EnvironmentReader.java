@@ -19,6 +19,8 @@ final class EnvironmentReader {
      * failpoints.
      */
     private static final Set<String> NOT_OPTIONS = Set.of(
+            "PHAROS_CACHE_DIR",
+            "PHAROS_CREDENTIALS",
             "PHAROS_FAILPOINTS",
             "PHAROS_HEAP",
             "PHAROS_HOME",

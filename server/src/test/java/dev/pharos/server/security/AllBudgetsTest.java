@@ -16,8 +16,8 @@ import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
+import dev.pharos.wire.proto.pharospb.AcknowledgeRequest;
 import dev.pharos.wire.proto.pharospb.Call;
-import dev.pharos.wire.proto.pharospb.FollowRequest;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -157,7 +157,9 @@ final class AllBudgetsTest {
         tenant.call("Put", "key: '" + name + "/large' value: '" + FILLING + "'");
         String nested = "[" + ("[".repeat(100) + "]".repeat(100) + ",").repeat(7000) + "1]";
         for (int version = 1; version <= 2; version++) {
-            tenant.call("Put", "key: '%s/config.history/versions/%d' value: '%s'".formatted(name, version, nested));
+            tenant.call(
+                    "Put",
+                    "key: '%s/config.history/application/versions/%d' value: '%s'".formatted(name, version, nested));
         }
     }
 
@@ -208,9 +210,10 @@ final class AllBudgetsTest {
 
     /** Followers outlast their streams. */
     private void follow(String name, UserClient tenant) {
-        StreamObserver<Message> stream = tenant.open("Follow", new RecordingStreamObserver<>());
+        StreamObserver<Message> stream = tenant.open("Acknowledge", new RecordingStreamObserver<>());
         for (int request = 0; request < 100; request++) {
-            FollowRequest.Builder positions = FollowRequest.newBuilder().setLease(9);
+            AcknowledgeRequest.Builder positions =
+                    AcknowledgeRequest.newBuilder().setLease(9);
             for (int i = 0; i < 50; i++) {
                 positions
                         .addPositionsBuilder()

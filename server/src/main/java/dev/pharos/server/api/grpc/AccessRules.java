@@ -7,6 +7,7 @@ import dev.pharos.kvstore.validation.TxnValidator;
 import dev.pharos.server.api.locks.CoordinationErrorMapper;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
@@ -37,9 +38,14 @@ record AccessRules(int maxTxnOperations) {
                     authorizer.requireRoot();
                 }
             }
+            case BACKUP -> authorizer.requireBackup();
             case ROOT -> authorizer.requireRoot();
         }
         rpc.visit(request, authorizer);
+        // Renewals do not pass the WriteGate, which checks all other uses of a lease.
+        if (request instanceof LeaseKeepAliveRequest renewal) {
+            authorizer.requireLeaseOwner(renewal.getID());
+        }
         if (writes) {
             authorizer.requireExistingUser();
         }

@@ -86,7 +86,7 @@ final class CallAudit implements Rpc.Footprint {
         clearRequest();
         isAllowed = allowed;
         // The gate records writes. What remains of a call is a read, or was rejected before it could write.
-        isRead = rpc.requirement() != Rpc.Requirement.ROOT;
+        isRead = rpc.requirement() != Rpc.Requirement.ROOT && rpc.requirement() != Rpc.Requirement.BACKUP;
         hasUsedGrant = allowed && authorizer.hasUsedGrant();
         user = authorizer.user().isEmpty() ? user : authorizer.user();
         rpc.visit(request, this);

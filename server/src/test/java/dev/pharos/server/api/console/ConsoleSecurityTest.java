@@ -70,7 +70,7 @@ class ConsoleSecurityTest {
         anonymous.put("hidden/classified/settings", "{\"export\":\"true\"}");
         anonymous.put("sites.links/classified/report/hidden/", "");
         anonymous.put("hidden-classified", "classified");
-        anonymous.put("config/classified.yml", "a: b");
+        anonymous.put("config/classified/application.yml", "a: b");
         revision = anonymous.put("open/key", "value");
         for (String user : List.of("root", "ada", "bob", "classified")) {
             anonymous.call("auth/user/add", "{'name':'%s','password':'secret'}", user);

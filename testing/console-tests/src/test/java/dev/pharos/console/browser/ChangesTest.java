@@ -221,24 +221,23 @@ class ChangesTest {
 
     @Test
     void configuration_is_checked_published_seen_to_arrive_and_rolled_back(@TempDir Path cache) throws IOException {
-        shop.client.kv().put("settings/orders.yml", "days: 1");
+        shop.client.kv().put("settings/orders/application.yml", "days: 1");
         ConfigOptions options = ConfigOptions.defaults().withPrefix("settings").withCacheDirectory(cache);
         try (SharedConfig<Integer> days =
                 SharedConfig.open(shop.client, "orders", options, values -> values.getInt("days", 0))) {
-            openForChanges("config?prefix=settings/&key=settings/orders.yml");
+            openForChanges("config?prefix=settings/&application=orders&key=settings/orders/application.yml");
             browser.click("Edit");
             browser.type("Content", "days: [");
             browser.click("Check");
-            browser.awaitText("settings/orders.yml: line 1");
+            browser.awaitText("settings/orders/application.yml: line 1");
             browser.type("Content", "days: two");
             browser.click("Check");
             browser.type("Message", "a mistake");
             browser.assertAccessible();
             browser.confirm("Publish");
 
-            browser.type("Application", "orders");
             browser.click("Request status");
-            browser.awaitMatch("rejected settings/orders.yml: days must be a whole number");
+            browser.awaitMatch("rejected settings/orders/application.yml: days must be a whole number");
             browser.awaitText("a mistake");
             browser.click("Version 1");
             browser.assertAccessible();

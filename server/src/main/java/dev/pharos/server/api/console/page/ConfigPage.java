@@ -29,6 +29,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +40,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * A prefix of shared configuration: its files, versions and the reports of its readers. A change is planned here, and
- * the browser writes it with its user's permissions.
+ * The configuration of an application: its files, versions and the reports of its readers. A change is planned here,
+ * and the browser writes it with its user's permissions.
  */
 final class ConfigPage {
     private static final int MAX_READ_BYTES = 8 << 20;
@@ -53,20 +54,52 @@ final class ConfigPage {
     private final ConfigKeys layout;
     private long readBytes;
 
-    private ConfigPage(PageRequest request, String prefix) {
+    private ConfigPage(PageRequest request, String root, String application) {
         this.request = request;
-        this.layout = prefix.isEmpty() ? ConfigKeys.DEFAULT : new ConfigKeys(prefix);
+        this.layout = new ConfigKeys(
+                root.isEmpty() ? ConfigKeys.DEFAULT_ROOT : root,
+                application.isEmpty() ? ConfigKeys.SHARED_APPLICATION : application);
     }
 
     static JsonBuilder render(PageRequest request) {
-        ConfigPage page = new ConfigPage(request, request.key("prefix").toUtf8());
-        try {
-            return page.describe(page.read());
-        } catch (IllegalStateException unavailable) {
-            return new JsonBuilder()
-                    .with("folder", page.layout.prefix())
-                    .with("problem", String.valueOf(unavailable.getMessage()));
+        String application = request.key("application").toUtf8();
+        if (application.contains("/")) {
+            throw new PageException(400, "the name of an application must not contain a slash");
         }
+        ConfigPage page = new ConfigPage(request, request.key("prefix").toUtf8(), application);
+        JsonBuilder content;
+        try {
+            content = page.describe(page.read());
+        } catch (IllegalStateException unavailable) {
+            content = new JsonBuilder().with("problem", String.valueOf(unavailable.getMessage()));
+        }
+        return content.with("folder", page.layout.prefix())
+                .with("application", page.layout.application())
+                .with("applications", page.applications());
+    }
+
+    /** Reads one key of each application that the user may see. */
+    private List<String> applications() {
+        Set<String> names = new LinkedHashSet<>(List.of(ConfigKeys.SHARED_APPLICATION, layout.application()));
+        KeyRange rest = range(layout.root());
+        for (int step = 0;
+                step < MAX_ROWS && !request.isFull() && !request.keys().isOutOfTime();
+                step++) {
+            Optional<Bytes> next =
+                    request.keys().walk(rest, entry -> !request.keys().exists(entry));
+            if (next.isEmpty()) {
+                break;
+            }
+            String path = next.get().toUtf8().substring(layout.root().length());
+            Bytes after = next.get().successor();
+            if (path.indexOf('/') > 0) {
+                ConfigKeys owner = layout.ownerOf(next.get().toUtf8());
+                names.add(request.counted(owner.application()));
+                after = range(owner.prefix()).rangeEnd();
+            }
+            rest = KeyRange.from(after, rest.rangeEnd());
+        }
+        return List.copyOf(names);
     }
 
     /** A version consists of all files, so a user who sees only some files would record a wrong version. */
@@ -136,7 +169,6 @@ final class ConfigPage {
     private JsonBuilder describe(ConfigState state) {
         Bytes content = state.files().get(request.key("key").toUtf8());
         JsonBuilder page = new JsonBuilder()
-                .with("folder", layout.prefix())
                 .with("isWritable", request.viewer().may(Access.WRITE, range(layout.prefix())))
                 .with(
                         "files",
@@ -166,9 +198,11 @@ final class ConfigPage {
 
     private List<JsonBuilder> describeReports(ConfigState state) {
         List<JsonBuilder> instances = new ArrayList<>();
-        SortedMap<String, ConfigEntry> reports = scan(layout.reports(), JsonSize::heapBytes);
+        SortedMap<String, ConfigEntry> reports =
+                scan(layout.isShared() ? layout.allReports() : layout.reports(), JsonSize::heapBytes);
         for (Map.Entry<String, ConfigEntry> each : Iterables.limit(reports.entrySet(), MAX_ROWS)) {
-            Bytes id = Bytes.fromUtf8(each.getKey().substring(layout.reports().length()));
+            Bytes id =
+                    Bytes.fromUtf8(each.getKey().substring(layout.allReports().length()));
             ConfigReport.parse(each.getValue().value())
                     .ifPresent(report -> instances.add(new JsonBuilder()
                             .with("id", PageRequest.shorten(id))
@@ -217,14 +251,18 @@ final class ConfigPage {
 
     /**
      * Checks a change, and returns its difference and its transactions. The body has {@code prefix}, {@code message},
-     * and either {@code version}, or {@code key} with its {@code content} unless it is to be deleted.
+     * {@code application}, and either {@code version}, or {@code key} and, unless it is deleted, its {@code content}.
      */
     static JsonBuilder plan(PageRequest request) {
         request.hold(JsonSize.heapBytes(Bytes.fromUtf8(request.text(PageRenderer.BODY))));
         try {
             JsonObject body =
                     JsonParser.parseString(request.text(PageRenderer.BODY)).getAsJsonObject();
-            return new ConfigPage(request, text(body, "prefix").orElse("")).plan(body);
+            return new ConfigPage(
+                            request,
+                            text(body, "prefix").orElse(""),
+                            text(body, "application").orElse(""))
+                    .plan(body);
         } catch (JsonParseException
                 | UnsupportedOperationException
                 | IllegalStateException
@@ -252,6 +290,10 @@ final class ConfigPage {
                     SortedMap<String, Bytes> files = new TreeMap<>(state.files());
                     files.remove(key);
                     text(body, "content").map(Bytes::fromUtf8).ifPresent(content -> {
+                        if (ConfigFormat.of(key).isPresent() && !layout.isFile(key)) {
+                            throw new IllegalArgumentException(
+                                    "name the file application.yml or application-PROFILE.yml");
+                        }
                         ConfigFormat.check(key, content);
                         files.put(key, content);
                     });
@@ -265,8 +307,10 @@ final class ConfigPage {
                         author,
                         text(body, "message").orElse(""),
                         Instant.now().truncatedTo(ChronoUnit.SECONDS),
-                        ConfigMarker.newToken()));
-        List<TxnRequest> transactions = Stream.concat(plan.preparations().stream(), Stream.of(plan.commit()))
+                        ConfigMarker.newToken()),
+                1);
+        List<TxnRequest> transactions = Stream.concat(
+                        plan.preparations().stream(), Stream.of(ConfigState.commit(List.of(plan))))
                 .toList();
         long bytes =
                 transactions.stream().mapToLong(TxnRequest::getSerializedSize).sum();

@@ -135,10 +135,13 @@ final class TopPage {
                     case PREFIX -> name.endsWith("*") ? "the * is part of the prefix, not a wildcard" : null;
                     case ADDRESS -> auth.isEnabled() ? "no effect: authentication is enabled; limit the user" : null;
                     case USER -> {
-                        if (!auth.isEnabled() || auth.findUser(name).isEmpty()) {
+                        if (!auth.isEnabled() || (auth.findUser(name).isEmpty() && !auth.isApplication(name))) {
                             yield auth.isEnabled()
                                     ? "no effect: no such user"
                                     : "no effect: authentication is disabled";
+                        }
+                        if (!auth.ownerName(name).equals(name)) {
+                            yield "no effect: this user has the quota" + " of " + auth.ownerName(name);
                         }
                         yield limitsStore && auth.permissionsOf(name).allows(Access.WRITE, KeyRange.all())
                                 ? "this user may write all keys, so every key counts toward the quota"

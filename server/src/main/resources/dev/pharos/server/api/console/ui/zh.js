@@ -531,7 +531,7 @@ export default {
   'Application': '应用',
   'Details': '详情',
   'Request status': '查询状态',
-  'Its instances report for 30 seconds. Enter “application” to query all applications.': '其实例会在此报告 30 秒。名称“application”表示查询全部。',
+  'All applications read the configuration named “application”.': '所有应用都会读取名为“application”的配置。',
   'Instances report only on request': '实例只在被查询时报告',
   'Allow changes to query them here, or run:': '允许修改后可在此查询，或运行：',
 };

@@ -18,7 +18,8 @@ const Changes = ({ changes }) => changes.map(({ key, before, after }) => html`<d
 
 /** Shows the difference, and publishes it unless it has changed meanwhile. */
 async function askToPublish(folder, change, message = '') {
-  const planWith = text => post('config-plan', { prefix: folder, message: text, ...change });
+  const [, prefix, application] = folder.match(/^(.*?)([^/]+)\/$/);
+  const planWith = text => post('config-plan', { prefix, application, message: text, ...change });
   const { changes } = await planWith('');
   if (!changes.length) throw new Error(t('There are no changes.'));
   confirmChange({
@@ -42,7 +43,7 @@ function Editor({ folder, name, content, onClose }) {
   const [original] = useState(content ?? '');
   const action = fields => askToPublish(folder, { key: name ?? folder + fields.name, content: fields.content.replaceAll('\r\n', '\n') });
   return html`<${ActionForm} action=${action} submit=${t('Check')} onCancel=${onClose}>
-    ${!name && html`<${Field} label=${t('Name')}><input name="name" required placeholder="orders.yml" /><//>`}
+    ${!name && html`<${Field} label=${t('Name')}><input name="name" required placeholder="application.yml" /><//>`}
     <${Field} label=${t('Content')}><textarea name="content" rows="16" spellcheck=${false} defaultValue=${original} /><//>
   <//>`;
 }
@@ -100,10 +101,10 @@ function Version({ data, number, canChange }) {
 
 /** Instances write their reports only while a request key exists, which has a lease. */
 function Instances({ data, canAsk }) {
-  const ask = async ({ name }) => {
+  const ask = async () => {
     const { ID } = await call('lease/grant', { TTL: REPORT_SECONDS });
     const token = Array.from(crypto.getRandomValues(new Uint8Array(16)), byte => (byte & 15).toString(16)).join('');
-    await call('kv/put', { key: toBase64(utf8(`${data.folder}${name}/?ask-${token}`)), value: btoa('REPORT'), lease: ID });
+    await call('kv/put', { key: toBase64(utf8(`${data.folder}?ask-${token}`)), value: btoa('REPORT'), lease: ID });
   };
   const states = {
     current: ['good', t('current')],
@@ -121,17 +122,13 @@ function Instances({ data, canAsk }) {
     ]} />`}
     <div class="card-body">
       ${canAsk
-        ? html`<${ActionForm} action=${ask} submit=${t('Request status')}>
-          <${Field} label=${t('Application')} hint=${t('Its instances report for 30 seconds. Enter “application” to query all applications.')}>
-            <input name="name" required />
-          <//>
-        <//>`
+        ? html`<${ActionForm} action=${ask} submit=${t('Request status')} />`
         : html`<${Empty} title=${t('Instances report only on request')} hint=${t('Allow changes to query them here, or run:')} command="pharos config status APPLICATION" />`}
     </div>
   <//>`;
 }
 
-export function ConfigPage({ data, params, canChange: isAllowed }) {
+function Application({ data, params, canChange: isAllowed }) {
   if (data.problem) return html`<${Notice} tone="warning">${data.problem}<//>`;
   const canChange = isAllowed && data.isWritable;
   const name = params.key?.replaceAll('%25', '%');
@@ -141,4 +138,13 @@ export function ConfigPage({ data, params, canChange: isAllowed }) {
   return html`<div class="keys ${detail ? 'with-key' : ''}"><${Files} data=${data} params=${params} canChange=${canChange} />${detail}</div>
     <${Versions} data=${data} />
     <${Instances} data=${data} canAsk=${canChange} />`;
+}
+
+export function ConfigPage(props) {
+  const { application, applications } = props.data;
+  const choose = ({ target }) => { location.hash = linkWith({ application: target.value.replaceAll('%', '%25'), key: '', version: '' }); };
+  return html`<${Field} label=${t('Application')} hint=${t('All applications read the configuration named “application”.')}>
+      <select value=${application} onChange=${choose}>${applications.map(name => html`<option key=${name}>${name}</option>`)}</select>
+    <//>
+    <${Application} key=${application} ...${props} />`;
 }
