@@ -442,6 +442,11 @@
               <pharos.campaign>${pharos.campaign}</pharos.campaign>
               <pharos.test.records>${test.records}</pharos.test.records>
             </systemPropertyVariables>
+            <environmentVariables>
+              <!-- Tests use neither the developer's cluster, nor the caches that other tests have left. -->
+              <PHAROS_CREDENTIALS />
+              <PHAROS_CACHE_DIR />
+            </environmentVariables>
           </configuration>
         </plugin>
         <plugin>

@@ -16,6 +16,8 @@
   <description>A Java client for etcd's v3 API, for clusters of Pharos and of etcd.</description>
 
   <properties>
+    <!-- These tests often wait for leases and timeouts. -->
+    <test.forks>3</test.forks>
     <module.name>dev.pharos.client</module.name>
     <!-- Applications use this module, so the profile "quick" builds its Javadoc. -->
     <maven.javadoc.skip>false</maven.javadoc.skip>

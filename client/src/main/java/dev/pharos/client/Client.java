@@ -52,6 +52,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Client implements AutoCloseable {
     private final ClusterChannel channel;
+    private final Optional<String> application;
     private final Namespace namespace;
     private final Duration timeout;
     private final CallbackDispatcher dispatcher;
@@ -61,8 +62,14 @@ public final class Client implements AutoCloseable {
     private final Leases leases;
     private final WatchClient watchClient;
 
-    Client(ClusterChannel channel, Namespace namespace, Duration timeout, CallbackDispatcher dispatcher) {
+    Client(
+            ClusterChannel channel,
+            Optional<String> application,
+            Namespace namespace,
+            Duration timeout,
+            CallbackDispatcher dispatcher) {
         this.channel = channel;
+        this.application = application;
         this.namespace = namespace;
         this.timeout = timeout;
         this.dispatcher = dispatcher;
@@ -79,8 +86,9 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Creates a client that takes its endpoints, TLS files and credentials from the environment variables of
-     * {@code etcdctl}. If {@code ETCDCTL_ENDPOINTS} is not set, the client connects to port 2379 of the local machine.
+     * Creates a client that takes its endpoints, TLS files and credentials from the file that
+     * {@code PHAROS_CREDENTIALS} names, or else from the environment variables of {@code etcdctl}. Without either, the
+     * client connects to port 2379 of the local machine.
      *
      * @see ClientBuilder#environment
      */
@@ -97,7 +105,7 @@ public final class Client implements AutoCloseable {
      * returned client shares the options of this client. Closing this client also closes the returned client.
      */
     public Client forEndpoint(Endpoint endpoint) {
-        return new Client(channel.forEndpoint(endpoint), namespace, timeout, dispatcher);
+        return new Client(channel.forEndpoint(endpoint), application, namespace, timeout, dispatcher);
     }
 
     /**
@@ -107,7 +115,8 @@ public final class Client implements AutoCloseable {
      */
     @Internal
     public Client forUser(Credentials credentials) {
-        return new Client(channel.forLogin(ClientBuilder.toLogin(credentials)), namespace, timeout, dispatcher);
+        return new Client(
+                channel.forLogin(ClientBuilder.toLogin(credentials)), Optional.empty(), namespace, timeout, dispatcher);
     }
 
     public List<Endpoint> endpoints() {
@@ -120,6 +129,11 @@ public final class Client implements AutoCloseable {
      */
     public Optional<String> user() {
         return channel.user();
+    }
+
+    /** Returns the application that the credentials file or the builder names. */
+    public Optional<String> application() {
+        return application;
     }
 
     /** Logs in now instead of on the first call. Does nothing if no user name and password are configured. */

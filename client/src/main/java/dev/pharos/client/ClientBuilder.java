@@ -1,9 +1,11 @@
 package dev.pharos.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.CallbackThreadPool;
+import dev.pharos.client.internal.CredentialsFile;
 import dev.pharos.client.internal.IncompatibleLibraryError;
 import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.internal.channel.ClusterChannel;
@@ -14,6 +16,7 @@ import dev.pharos.client.internal.channel.ConnectionOptions.MessageLimits;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.internal.tls.PemFiles;
+import dev.pharos.wire.internal.tls.ReloadingFiles;
 import dev.pharos.wire.value.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Builds a {@link Client}. Each method throws an {@link IllegalArgumentException} for an invalid value. Not
@@ -35,6 +39,8 @@ public final class ClientBuilder {
     private final List<Endpoint> endpoints = new ArrayList<>();
     private Optional<TlsOptions> tls = Optional.empty();
     private Optional<Login> login = Optional.empty();
+    private Optional<Path> credentialsFile = Optional.empty();
+    private Optional<String> application = Optional.empty();
     private Duration connectTimeout = Duration.ofSeconds(2);
     private KeepAlive keepAlive = KEEP_ALIVE;
     private MessageLimits messageLimits = MessageLimits.defaults();
@@ -84,15 +90,37 @@ public final class ClientBuilder {
         return this;
     }
 
+    /**
+     * Takes the endpoints, the CA certificates, the login and the application from a file that {@code pharos apps} has
+     * written. Other methods of this builder take precedence. The client reads the file again when it changes.
+     */
+    public ClientBuilder credentialsFile(Path file) {
+        credentialsFile = Optional.of(file);
+        return this;
+    }
+
+    /**
+     * Names the application that this client belongs to. The recipes keep their bookkeeping under its prefix. By
+     * default, the name comes from the credentials file.
+     */
+    public ClientBuilder application(String name) {
+        if (name.isEmpty() || name.contains("/")) {
+            throw new IllegalArgumentException("the name of an application must not be empty or contain a slash: \""
+                    + name + "\"; use a name such as orders");
+        }
+        application = Optional.of(name);
+        return this;
+    }
+
     static Login toLogin(Credentials credentials) {
         if (credentials instanceof Credentials.UserPassword given) {
-            return new Login(Optional.of(given.user()), () -> List.of(given.password()), true);
+            return new Login(() -> Optional.of(given.user()), () -> List.of(given.password()), true);
         } else if (credentials instanceof Credentials.PasswordFile given) {
-            return new Login(Optional.of(given.user()), () -> secretsIn(given.file()), true);
+            return new Login(() -> Optional.of(given.user()), () -> secretsIn(given.file()), true);
         } else if (credentials instanceof Credentials.TokenFile given) {
-            return new Login(Optional.empty(), () -> secretsIn(given.file()), true);
+            return new Login(Optional::empty, () -> secretsIn(given.file()), true);
         }
-        return new Login(Optional.empty(), () -> List.of(((Credentials.Token) credentials).token()), false);
+        return new Login(Optional::empty, () -> List.of(((Credentials.Token) credentials).token()), false);
     }
 
     private static List<String> secretsIn(Path file) {
@@ -108,8 +136,10 @@ public final class ClientBuilder {
     }
 
     /**
-     * Reads the endpoints, TLS files, credentials and timeouts from the environment variables of {@code etcdctl}. A
-     * variable that is not set has no effect. See {@link ConnectionFlags} for the variables.
+     * Reads the endpoints, TLS files, credentials and timeouts from the file that {@code PHAROS_CREDENTIALS} names, or
+     * from the environment variables of {@code etcdctl}.
+     *
+     * <p>A variable that is not set has no effect. See {@link ConnectionFlags} for the variables.
      *
      * @param environment usually {@code System.getenv()}
      */
@@ -235,6 +265,58 @@ public final class ClientBuilder {
      *     but no endpoint uses TLS, or if TLS options and credentials are set but an endpoint uses {@code http://}
      */
     public Client build() {
+        if (credentialsFile.isEmpty()) {
+            return build(endpoints, tls, login, application);
+        }
+        Path path = credentialsFile.get();
+        ReloadingFiles<CredentialsFile> file = new ReloadingFiles<>(
+                List.of(path),
+                () -> CredentialsFile.read(path),
+                reason -> System.getLogger(Client.class.getName())
+                        .log(System.Logger.Level.WARNING, "the previous credentials remain in use: " + reason));
+        CredentialsFile content = file.latest();
+        Optional<String> owner = content.value("application").filter(name -> login.isEmpty());
+        if (owner.isPresent() && application.isPresent() && !owner.equals(application)) {
+            throw new IllegalArgumentException(
+                    "this application is " + application.get() + ", but " + path + " contains the credentials of "
+                            + owner.get() + "; correct the name or " + CredentialsFile.VARIABLE);
+        }
+        // The user and the password of a login must come from the same version of the file.
+        AtomicReference<CredentialsFile> ofLogin = new AtomicReference<>(content);
+        Optional<Login> ofFile = content.value("user")
+                .map(first -> new Login(
+                        () -> requireNonNull(ofLogin.get()).value("user").or(() -> Optional.of(first)),
+                        () -> List.of(ofLogin.updateAndGet(last -> file.refresh())
+                                .value("password")
+                                .orElse("")),
+                        true));
+        Client client = build(
+                endpoints.isEmpty() ? content.endpoints() : endpoints,
+                tlsWith(content),
+                login.or(() -> ofFile),
+                application.or(() -> owner));
+        client.rpc()
+                .channel()
+                .follow(
+                        file,
+                        endpoints.isEmpty() || endpoints.equals(content.endpoints()),
+                        client.dispatcher().serialExecutor());
+        return client;
+    }
+
+    private Optional<TlsOptions> tlsWith(CredentialsFile file) {
+        TlsOptions given = tls.orElse(TlsOptions.defaults());
+        TlsOptions merged = new TlsOptions(
+                given.caCertificates().or(() -> file.value("cacert").map(Path::of)),
+                given.certificate().or(() -> file.value("cert").map(Path::of)),
+                given.key().or(() -> file.value("key").map(Path::of)),
+                given.verification(),
+                given.serverName());
+        return merged.equals(given) ? tls : Optional.of(merged);
+    }
+
+    private Client build(
+            List<Endpoint> endpoints, Optional<TlsOptions> tls, Optional<Login> login, Optional<String> application) {
         if (tls.isPresent()
                 && login.isPresent()
                 && endpoints.stream().anyMatch(endpoint -> endpoint.scheme() == Endpoint.Scheme.HTTP)) {
@@ -260,6 +342,6 @@ public final class ClientBuilder {
                     + "; change http:// to https://, or omit the scheme");
         }
         Executor executor = callbackExecutor.orElseGet(CallbackThreadPool::create);
-        return new Client(channel, namespace, callTimeout, new CallbackDispatcher(executor));
+        return new Client(channel, application, namespace, callTimeout, new CallbackDispatcher(executor));
     }
 }

@@ -1,5 +1,7 @@
 package dev.pharos.client;
 
+import dev.pharos.client.internal.CredentialsFile;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.GoDuration;
 import dev.pharos.wire.internal.SrvRecord;
 import dev.pharos.wire.internal.SrvResolver;
@@ -23,6 +25,9 @@ import java.util.stream.Stream;
  * <p>A flag takes precedence over its own variable, and over variables that would contradict the flag. For example, if
  * {@code --user} is given, a token in the environment is ignored.
  *
+ * <p>The variable of {@code --credentials} is {@code PHAROS_CREDENTIALS}. A credentials file replaces all other
+ * variables except the timeouts, so that an application never uses the identity of the shell that starts it.
+ *
  * <p>The two flags that begin with {@code insecure} have no variable, because such a variable would weaken the security
  * of every process started from the same shell.
  */
@@ -36,6 +41,10 @@ public final class ConnectionFlags {
 
     /** The flags that specify the addresses of the members. */
     public static final List<Definition> LOCATION = List.of(
+            new Definition(
+                    "credentials",
+                    "FILE",
+                    "file with the endpoints, the CA and the identity (default: $PHAROS_CREDENTIALS)"),
             new Definition("endpoints", "URLS", "comma-separated URLs of the members (default: 127.0.0.1:2379)"),
             new Definition("discovery-srv", "DOMAIN", "find the members in the SRV records of this domain"),
             new Definition("discovery-srv-name", "NAME", "suffix of the service name in the SRV query"),
@@ -82,12 +91,13 @@ public final class ConnectionFlags {
      * @param environment usually {@code System.getenv()}
      */
     public static ConnectionFlags of(Map<String, String> flags, Map<String, String> environment) {
+        Map<String, String> variables = withCredentialsFile(flags, environment);
         Map<String, String> values = new HashMap<>();
         for (Definition flag : ALL) {
-            String variable = "ETCDCTL_" + flag.name().toUpperCase(Locale.ROOT).replace('-', '_');
+            String variable = variableOf(flag.name());
             boolean isIgnored = flag.name().startsWith("insecure") || contradicts(flag.name(), flags);
             String given = flags.getOrDefault(flag.name(), "");
-            values.put(flag.name(), !given.isEmpty() || isIgnored ? given : environment.getOrDefault(variable, ""));
+            values.put(flag.name(), !given.isEmpty() || isIgnored ? given : variables.getOrDefault(variable, ""));
         }
         if (flags.getOrDefault("discovery-srv", "").isEmpty()
                 && !values.getOrDefault("endpoints", "").isEmpty()) {
@@ -98,6 +108,40 @@ public final class ConnectionFlags {
             values.computeIfPresent("user", (name, user) -> user.replaceFirst("(?s):.*", ""));
         }
         return new ConnectionFlags(values);
+    }
+
+    private static String variableOf(String flag) {
+        return "ETCDCTL_" + flag.toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    /**
+     * Returns the environment in which the credentials file, if there is one, has replaced the variables of
+     * {@code etcdctl}. The login stays in the file, so that clients notice when it changes.
+     *
+     * @hidden
+     */
+    @Internal
+    public static Map<String, String> withCredentialsFile(Map<String, String> flags, Map<String, String> environment) {
+        String given = flags.getOrDefault("credentials", "");
+        String path = given.isEmpty() ? environment.getOrDefault(CredentialsFile.VARIABLE, "") : given;
+        if (path.isEmpty()) {
+            return environment;
+        }
+        Map<String, String> values =
+                new HashMap<>(CredentialsFile.read(Path.of(path)).values());
+        values.put("credentials", path);
+        Map<String, String> replaced = new HashMap<>(environment);
+        for (Definition flag : ALL) {
+            String name = flag.name();
+            if (values.containsKey(name)
+                    && !CREDENTIALS.contains(name)
+                    && flags.getOrDefault(name, "").isEmpty()) {
+                replaced.put(variableOf(name), values.get(name));
+            } else if (!name.endsWith("-timeout")) {
+                replaced.remove(variableOf(name));
+            }
+        }
+        return replaced;
     }
 
     /**
@@ -151,6 +195,7 @@ public final class ConnectionFlags {
 
     /** Applies all flags except the endpoints. */
     ClientBuilder configure(ClientBuilder builder) {
+        file("credentials").ifPresent(builder::credentialsFile);
         tls().ifPresent(builder::tls);
         credentials().ifPresent(builder::credentials);
         duration("dial-timeout").ifPresent(builder::connectTimeout);

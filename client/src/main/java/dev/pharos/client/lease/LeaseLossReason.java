@@ -4,6 +4,8 @@ package dev.pharos.client.lease;
 public enum LeaseLossReason {
     /** A server reported that the lease no longer exists. */
     EXPIRED_OR_REVOKED("the lease expired or was revoked"),
+    /** The lease has another TTL now, so a client has granted its ID again after it had ended. */
+    REPLACED("the lease was replaced by another lease with the same ID"),
     /** No renewal succeeded within the TTL, so the lease may have expired. */
     NOT_RENEWED_IN_TIME("the lease could not be renewed in time"),
     /** The servers reject renewals because the user lacks permission for a key that is bound to the lease. */

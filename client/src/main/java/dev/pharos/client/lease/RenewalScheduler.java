@@ -167,6 +167,9 @@ final class RenewalScheduler {
     private void applyResult(KeepAliveLease lease, @Nullable RenewalResult result) {
         if (result == null) {
             lease.markLost(LeaseLossReason.RENEWAL_REJECTED);
+        } else if (result.isAlive()
+                && result.validity().ttlNanos() != lease.ttl().toNanos()) {
+            lease.markLost(LeaseLossReason.REPLACED);
         } else if (result.isAlive()) {
             lease.extend(result.validity());
             metrics.add(ClientMeter.RENEWALS, 1);

@@ -83,10 +83,11 @@ public final class ErrorHints {
 
     private static String hintFor(EtcdError error) {
         return switch (error) {
-            case USER_EMPTY -> "authentication is enabled: set the client's credentials";
+            case USER_EMPTY ->
+                "authentication is enabled: set the client's credentials, for example with PHAROS_CREDENTIALS";
             case AUTH_FAILED -> "check the user name and password in the client's credentials";
             case PERMISSION_DENIED ->
-                "the user has no role that grants this access; to grant access to a key, run:"
+                "the user has no role that grants this access; extend an application with pharos apps, or run:"
                         + " etcdctl role grant-permission ROLE readwrite KEY";
             case NO_SPACE ->
                 "delete keys or compact old revisions; if the server is etcd, also defragment and disarm the alarm";

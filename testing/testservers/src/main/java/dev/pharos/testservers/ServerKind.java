@@ -9,14 +9,15 @@ public enum ServerKind {
     PHAROS {
         @Override
         TestServer start(Path directory) throws InterruptedException {
-            LocalCluster cluster = LocalCluster.start(directory);
+            LocalCluster cluster = LocalCluster.start(directory, "--bcrypt-cost=4");
             return new TestServer(this, cluster.endpoint(), cluster.member(0)::start, cluster.member(0)::stop);
         }
     },
     ETCD {
         @Override
         TestServer start(Path directory) throws InterruptedException {
-            EtcdProcess etcd = EtcdProcess.start(directory);
+            EtcdProcess etcd =
+                    EtcdProcess.builder(directory).flags("--bcrypt-cost=4").start();
             return new TestServer(this, etcd.endpoint(), etcd::start, etcd::stop);
         }
     };

@@ -3,6 +3,8 @@ package dev.pharos.client.internal.channel;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pharos.client.internal.CredentialsFile;
 import dev.pharos.client.internal.Futures.TransportThread;
 import dev.pharos.client.internal.IncompatibleLibraryError;
 import dev.pharos.client.internal.channel.ConnectionOptions.Login;
@@ -19,6 +21,7 @@ import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.EventLoopShutdown;
 import dev.pharos.wire.internal.Rpc;
+import dev.pharos.wire.internal.tls.ReloadingFiles;
 import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
@@ -45,17 +48,21 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -88,6 +95,7 @@ public final class ClusterChannel implements AutoCloseable {
     private static final Metadata.Key<String> VERSION =
             Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final int MAX_DENIED = 256;
     static final AuthToken NO_TOKEN = new AuthToken(Optional.empty());
 
     /** Thread-safe. */
@@ -104,6 +112,11 @@ public final class ClusterChannel implements AutoCloseable {
     private final Optional<ClusterChannel> parent;
 
     private final Set<ClusterChannel> children = ConcurrentHashMap.newKeySet();
+    /** The accesses of the most recently denied requests, with the time of the denial. */
+    @GuardedBy("denied")
+    private final Map<KeyAccess, Long> denied = new LinkedHashMap<>();
+
+    private volatile Optional<ReloadingFiles<CredentialsFile>> credentials = Optional.empty();
     private volatile boolean closed;
 
     private ClusterChannel(
@@ -189,6 +202,94 @@ public final class ClusterChannel implements AutoCloseable {
         return child;
     }
 
+    /**
+     * Checks a credentials file every second, and switches to its new login and, if requested, its new endpoints.
+     *
+     * @param reader reads the file, because a slow file system must not delay the renewal of leases
+     */
+    public void follow(ReloadingFiles<CredentialsFile> file, boolean usesEndpoints, Executor reader) {
+        credentials = Optional.of(file);
+        checkLater(file, file.latest(), usesEndpoints, reader);
+    }
+
+    private void checkLater(
+            ReloadingFiles<CredentialsFile> file, CredentialsFile applied, boolean usesEndpoints, Executor reader) {
+        Consumer<CredentialsFile> apply = content -> {
+            checkLater(file, content, usesEndpoints, reader);
+            if (!content.equals(applied)) {
+                authTokens.discard();
+                if (usesEndpoints && (usesOnlyTls(content.endpoints()) || !usesOnlyTls(options.endpoints()))) {
+                    activeEndpoint.reconfigure(content.endpoints());
+                }
+                detach(authenticate());
+            }
+        };
+        detach(eventLoop()
+                .schedule(
+                        () -> detach(CompletableFuture.supplyAsync(file::refresh, reader)
+                                .thenAcceptAsync(apply, eventLoop())),
+                        1,
+                        TimeUnit.SECONDS));
+    }
+
+    private boolean usesOnlyTls(List<Endpoint> endpoints) {
+        return endpoints.stream().allMatch(connectionFactory::usesTls);
+    }
+
+    /** Returns why the changed credentials file cannot be used. */
+    public Optional<String> credentialsProblem() {
+        return credentials.map(ReloadingFiles::failure).filter(reason -> !reason.isEmpty());
+    }
+
+    /**
+     * Returns what distinguishes this cluster from others before it has responded, and survives a move of its members.
+     */
+    public String clusterName() {
+        return credentials
+                .flatMap(file -> file.latest().value("cluster"))
+                .orElseGet(() -> options.endpoints().stream()
+                        .map(String::valueOf)
+                        .sorted()
+                        .toList()
+                        .toString());
+    }
+
+    /** Keys that a request reads or writes. */
+    public record KeyAccess(KeyRange keys, boolean writes) {}
+
+    /** Remembers everything that a denied request needed. etcd does not say which part was denied. */
+    void onDenied(RpcRequest<?, ?> request) {
+        request.rpc().visit(request.request(), new Rpc.Footprint() {
+            @Override
+            public void readKeys(KeyRange keys) {
+                remember(new KeyAccess(keys, false));
+            }
+
+            @Override
+            public void writeKeys(KeyRange keys) {
+                remember(new KeyAccess(keys, true));
+            }
+        });
+    }
+
+    private void remember(KeyAccess access) {
+        synchronized (denied) {
+            denied.remove(access);
+            denied.put(access, System.nanoTime());
+            if (denied.size() > MAX_DENIED) {
+                denied.remove(denied.keySet().iterator().next());
+            }
+        }
+    }
+
+    /** Returns the accesses of the requests that were denied within a time. */
+    public List<KeyAccess> deniedWithin(Duration time) {
+        synchronized (denied) {
+            denied.values().removeIf(nanos -> System.nanoTime() - nanos > time.toNanos());
+            return List.copyOf(denied.keySet());
+        }
+    }
+
     /** Returns the currently known endpoints. */
     public List<Endpoint> endpoints() {
         return activeEndpoint.members().stream().map(GrpcConnection::endpoint).toList();
@@ -198,7 +299,7 @@ public final class ClusterChannel implements AutoCloseable {
      * Returns the user name for logins. Empty with a given token, with only a certificate, and without authentication.
      */
     public Optional<String> user() {
-        return options.login().flatMap(ConnectionOptions.Login::user);
+        return options.login().flatMap(login -> login.user().get());
     }
 
     /** Returns the event loop, which does all network I/O and runs tasks one after the other. Never block it. */
@@ -512,6 +613,10 @@ public final class ClusterChannel implements AutoCloseable {
             return cached;
         }
 
+        synchronized void discard() {
+            current = null;
+        }
+
         private CompletableFuture<Optional<String>> fetch() {
             if (credentials.isEmpty()) {
                 return CompletableFuture.completedFuture(Optional.empty());
@@ -520,6 +625,7 @@ public final class ClusterChannel implements AutoCloseable {
             try {
                 List<String> secrets = given.secrets().get();
                 return given.user()
+                        .get()
                         .map(user -> logIn(user, inTryingOrder(secrets)))
                         .orElseGet(() -> CompletableFuture.completedFuture(Optional.of(secrets.get(0))));
             } catch (IllegalArgumentException unreadable) {

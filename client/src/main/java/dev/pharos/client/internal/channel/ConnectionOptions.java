@@ -30,11 +30,12 @@ public record ConnectionOptions(
     /**
      * How the client gets its token.
      *
-     * @param user empty if the secret is the token itself
+     * @param user supplies the current name, or empty if the secret is the token itself; it changes only with the
+     *     secrets
      * @param secrets supplies the token or the passwords to try; throws an {@link IllegalArgumentException} on failure
      * @param isRenewable whether a new token may be available after a server has rejected the current token
      */
-    public record Login(Optional<String> user, Supplier<List<String>> secrets, boolean isRenewable) {}
+    public record Login(Supplier<Optional<String>> user, Supplier<List<String>> secrets, boolean isRenewable) {}
 
     /** HTTP/2 pings: their interval, and how long to wait for a response. A zero interval disables them. */
     public record KeepAlive(Duration time, Duration timeout) {}

@@ -251,6 +251,9 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     }
 
     private void fail(Throwable failure) {
+        if (failure instanceof CallFailedException call && call.is(EtcdError.PERMISSION_DENIED)) {
+            channel.onDenied(request);
+        }
         result.completeExceptionally(
                 failure instanceof CallFailedException known ? known.withContext(channel.describe(request)) : failure);
     }

@@ -312,6 +312,12 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
         scheduleFailback();
     }
 
+    /** Replaces the configured endpoints. Call it on the scheduler. */
+    public void reconfigure(List<Endpoint> configured) {
+        endpoints.configure(configured);
+        updateMembers(List.of());
+    }
+
     /** Closes all connections; calls in progress fail. */
     @Override
     public void close() {

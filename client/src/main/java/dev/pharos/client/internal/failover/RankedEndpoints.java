@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread may read. Changes are made on the scheduler's thread.
  */
 public final class RankedEndpoints<M extends MemberConnection> {
-    private final List<Endpoint> configured;
+
     private final Function<Endpoint, M> connector;
     private final long seed;
     private volatile List<M> members = List.of();
+    private List<Endpoint> configured;
 
     public RankedEndpoints(List<Endpoint> configured, Function<Endpoint, M> connector, long seed) {
         this.configured = configured;
@@ -48,6 +49,11 @@ public final class RankedEndpoints<M extends MemberConnection> {
         });
         members = List.copyOf(updated);
         existing.values().forEach(MemberConnection::shutdown);
+    }
+
+    /** Replaces the configured endpoints, from the next {@link #update} on. */
+    void configure(List<Endpoint> endpoints) {
+        configured = endpoints;
     }
 
     private List<Endpoint> ranked(List<Endpoint> endpoints) {

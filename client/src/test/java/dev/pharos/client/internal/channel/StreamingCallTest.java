@@ -37,7 +37,7 @@ final class StreamingCallTest {
         ConnectionOptions options = new ConnectionOptions(
                 Stream.of(endpoints).map(Endpoint::parse).toList(),
                 Optional.empty(),
-                Optional.of(new ConnectionOptions.Login(Optional.of("me"), () -> List.of("secret"), true)),
+                Optional.of(new ConnectionOptions.Login(() -> Optional.of("me"), () -> List.of("secret"), true)),
                 dialTimeout,
                 new KeepAlive(Duration.ZERO, Duration.ZERO),
                 MessageLimits.defaults(),

@@ -38,10 +38,7 @@ public final class DurableFiles {
         Files.deleteIfExists(temporary);
         try (FileChannel channel = FileChannel.open(
                 temporary, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
-            OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel));
-            content.writeTo(out);
-            out.flush();
-            channel.force(true);
+            write(content, channel);
         }
         rename(temporary, file);
     }
@@ -59,5 +56,30 @@ public final class DurableFiles {
                 channel.force(true);
             }
         }
+    }
+
+    /**
+     * Replaces a file that contains secrets or cached values, so that only its owner can read it. Several processes may
+     * replace the same file concurrently.
+     */
+    public static void replacePrivate(Path file, Content content) throws IOException {
+        // On POSIX systems, a temporary file is created with the mode 0600.
+        Path temporary =
+                Files.createTempFile(file.toAbsolutePath().resolveSibling("."), "." + file.getFileName(), ".new");
+        try {
+            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+                write(content, channel);
+            }
+            rename(temporary, file);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    private static void write(Content content, FileChannel channel) throws IOException {
+        OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel));
+        content.writeTo(out);
+        out.flush();
+        channel.force(true);
     }
 }

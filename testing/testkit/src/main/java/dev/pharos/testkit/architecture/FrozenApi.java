@@ -35,8 +35,13 @@ public final class FrozenApi {
      * @param unstable prefixes of the names of public classes that are documented as not stable
      */
     public static void checkJava(String root, String... unstable) throws IOException {
+        checkJava(List.of(root), unstable);
+    }
+
+    /** Checks the public Java API of a module that has several top packages. */
+    public static void checkJava(List<String> roots, String... unstable) throws IOException {
         Stream<JavaClass> types = new ClassFileImporter()
-                .withImportOption(location -> !location.contains("/test-classes/")).importPackages(root).stream()
+                .withImportOption(location -> !location.contains("/test-classes/")).importPackages(roots).stream()
                         .filter(type -> Stream.of(unstable).noneMatch(type.getName()::startsWith));
         check(JAVA_API, signatures(types));
     }
