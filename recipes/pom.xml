@@ -16,6 +16,8 @@
   <description>Locks, elections, queues, topics and more, on the API of etcd.</description>
 
   <properties>
+    <!-- These tests often wait for leases and timeouts. -->
+    <test.forks>3</test.forks>
     <module.name>dev.pharos.recipes</module.name>
     <!-- Applications use this module, so the profile "quick" builds its Javadoc. -->
     <maven.javadoc.skip>false</maven.javadoc.skip>

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Base class of tests that each have a server of their own, which they may stop, and a client. */
+/** Base class of tests that each have a server of their own, which they may stop, and an application. */
 public abstract class OwnServerTestBase {
     @AutoClose
     protected final ResourceStack resources = new ResourceStack();
@@ -18,11 +18,14 @@ public abstract class OwnServerTestBase {
     protected Path folder;
 
     protected LocalCluster cluster;
+    protected OrdersApplication orders;
     protected Client client;
 
     @BeforeEach
     protected final void startServer() throws InterruptedException {
-        cluster = resources.push(LocalCluster.start(folder.resolve("data")));
-        client = resources.push(Client.connect(cluster.endpoint()));
+        cluster = resources.push(LocalCluster.start(folder.resolve("data"), "--bcrypt-cost=4"));
+        orders = new OrdersApplication(cluster.endpoint(), folder);
+        orders.create("a/", "b", "deleted", "effect", "k", "later", "leader", "meanwhile", "none", "q/", "updated");
+        client = resources.push(orders.connect());
     }
 }

@@ -36,7 +36,7 @@ final class TimeoutsTest extends SharedServerTestBase {
     private static final Duration INSTANT = Duration.ofNanos(1);
 
     TimeoutsTest(TestServer server) {
-        super(server);
+        super(server, "lock", "both", "permits", "leader", "barrier", "step", "latch", "mail/");
     }
 
     /** The session has no lease yet. */
@@ -86,7 +86,7 @@ final class TimeoutsTest extends SharedServerTestBase {
     void an_outage_during_the_wait_is_an_exception() throws InterruptedException {
         assertThat(DistributedLock.of(newSession(), "lock").tryAcquire()).isPresent();
         FaultInjectingProxy proxy = resources.push(FaultInjectingProxy.forServer(server.endpoint()));
-        Client behind = resources.push(Client.builder()
+        Client behind = resources.push(orders.builder()
                 .endpoints(List.of(proxy.endpoint()))
                 .callTimeout(Duration.ofSeconds(2))
                 .build());

@@ -2,6 +2,7 @@ package dev.pharos.shedlock;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.recipes.WriteConflictException;
 import dev.pharos.recipes.atomic.DistributedAtomicValue;
 import java.time.Instant;
@@ -44,9 +45,16 @@ public final class PharosLockProvider implements ExtensibleLockProvider {
     private final Client client;
     private final String prefix;
 
-    /** Creates a provider whose keys are {@code shedlock/NAME}. */
+    /**
+     * Creates a provider whose locks belong to the client's application. Its keys are {@code apps/APP/shedlock/NAME},
+     * or {@code shedlock/NAME} if the client has no {@linkplain Client#application application}.
+     */
     public PharosLockProvider(Client client) {
-        this(client, "shedlock/");
+        this(
+                client,
+                client.application()
+                                .map(name -> new ApplicationKeys(name).prefix())
+                                .orElse("") + "shedlock/");
     }
 
     /**

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
+import dev.pharos.formats.internal.ApplicationRole.Preset;
 import dev.pharos.testservers.AdversarialProxy;
 import dev.pharos.testservers.EveryServer;
+import dev.pharos.testservers.TestApplications;
 import dev.pharos.testservers.TestServer;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -25,23 +29,39 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 @EveryServer
 final class PharosLockProviderTest {
+    private static final String KEY = "apps/orders/shedlock/job";
     private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
     private static final Duration AT_MOST = Duration.ofMinutes(10);
 
     private final TestServer server;
+    private final Path folder;
 
     @AutoClose
     private final Client client;
 
-    PharosLockProviderTest(TestServer server) {
+    PharosLockProviderTest(TestServer server, @TempDir Path folder) {
         this.server = server;
-        client = Client.connect(server.endpoint());
-        client.kv().delete("shedlock/job");
+        this.folder = folder;
+        client = addApplication("orders");
+        client.kv().delete(KEY);
         setMinute(0);
+    }
+
+    private Client addApplication(String name) {
+        try (TestApplications applications = TestApplications.secure(server.endpoint())) {
+            applications.add(name, Preset.SERVICE, Map.of());
+        }
+        return connect(name, server.endpoint());
+    }
+
+    private Client connect(String name, String endpoint) {
+        Path file = TestApplications.credentials(folder.resolve(endpoint.replace(':', '-')), name, endpoint);
+        return Client.builder().credentialsFile(file).build();
     }
 
     @AfterEach
@@ -76,7 +96,18 @@ final class PharosLockProviderTest {
         Thread.currentThread().interrupt();
         holders.get(0).unlock();
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(client.kv().get("shedlock/job")).isEmpty();
+        assertThat(client.kv().get(KEY)).isEmpty();
+    }
+
+    @Test
+    void two_applications_have_independent_locks_of_the_same_name() {
+        try (Client billing = addApplication("billing")) {
+            assertThat(lock()).isPresent();
+            SimpleLock theirs = lock(billing, 0).orElseThrow();
+            assertThat(lock(billing, 0)).isEmpty();
+            theirs.unlock();
+            assertThat(lock()).isEmpty();
+        }
     }
 
     @Test
@@ -117,7 +148,7 @@ final class PharosLockProviderTest {
     @Test
     void a_late_request_does_not_lock_again() {
         try (AdversarialProxy network = AdversarialProxy.forServer(server.endpoint(), server.kind());
-                Client delayed = Client.connect(network.endpoint())) {
+                Client delayed = connect("orders", network.endpoint())) {
             network.holdNextWrite();
             lock(delayed, 0).orElseThrow().unlock();
             network.deliverAll();
@@ -127,9 +158,9 @@ final class PharosLockProviderTest {
 
     @Test
     void a_failure_is_never_reported_as_a_held_lock() {
-        client.kv().put("shedlock/job", "data");
+        client.kv().put(KEY, "data");
         assertThatThrownBy(this::lock).isInstanceOf(LockException.class).hasMessageContaining("is not a lock");
         client.close();
-        assertThatThrownBy(this::lock).isInstanceOf(LockException.class).hasMessageContaining("shedlock/job");
+        assertThatThrownBy(this::lock).isInstanceOf(LockException.class).hasMessageContaining(KEY);
     }
 }

@@ -31,6 +31,7 @@ final class OptimisticKey {
     private final Client client;
     private final RetryingCommitter committer;
     private final Bytes key;
+    private final Bytes turnPrefix;
     private volatile @Nullable ReadValue latest;
 
     OptimisticKey(Client client, Bytes key) {
@@ -40,6 +41,7 @@ final class OptimisticKey {
         this.client = client;
         this.committer = new RetryingCommitter(client);
         this.key = key;
+        this.turnPrefix = new FairTurn(client).prefixOf(key);
     }
 
     /**
@@ -118,7 +120,7 @@ final class OptimisticKey {
     /** Adds a number on a Pharos member. Completes with the sum, or with empty if nothing was written. */
     CompletableFuture<OptionalLong> add(long addend, ReadValue known) {
         return committer
-                .addExactlyOnce(key, addend, FairTurn.prefixOf(key), known.revision())
+                .addExactlyOnce(key, addend, turnPrefix, known.revision())
                 .thenApply(response -> {
                     if (!response.getApplied()) {
                         return OptionalLong.empty();

@@ -16,7 +16,6 @@ import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.recipes.session.SessionLostException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -33,7 +32,7 @@ record BarrierParticipant(BarrierGroup group, KeepAliveLease lease, String name)
 
     /** Writes the key, unless a group is inside. When the future has succeeded, no late request can write the key. */
     CompletableFuture<BarrierView> join() {
-        WriteFence fence = group.session().newFence(List.of(group.key() + "/fence/"));
+        WriteFence fence = group.session().newFence(group.key() + "/fence/");
         Txn join = Txn.when(Compare.absent(group.readyKey()), Compare.absent(key()))
                 .then(Put.of(key(), "").withLease(lease.id()))
                 .then(view())

@@ -92,7 +92,7 @@ final class CacheFile {
 
     private synchronized void save(SavedSnapshot saved) {
         try {
-            DurableFiles.replace(file, raw -> {
+            DurableFiles.replacePrivate(file, raw -> {
                 CheckedOutputStream checked = new CheckedOutputStream(raw, new CRC32C());
                 DataOutputStream out = new DataOutputStream(checked);
                 write(saved, out);

@@ -1,5 +1,6 @@
 package dev.pharos.recipes.config;
 
+import dev.pharos.recipes.internal.config.DiskCache;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +13,8 @@ import java.util.function.BooleanSupplier;
  * @param prefix the prefix of the keys; {@code config/} by default
  * @param profiles the active profiles. The files of a profile override the general files, and a later profile overrides
  *     an earlier profile
- * @param cacheDirectory the directory for the last valid configuration; {@code ~/.pharos/config} by default
+ * @param cacheDirectory the directory for the last valid configuration, or empty for none. The default is
+ *     {@code $PHAROS_CACHE_DIR}, or else {@code ~/.pharos/cache}
  * @param timeout how long to wait for slow servers at startup; 30 seconds by default
  * @param health the health check of the application, which is called every second while this instance is a canary
  */
@@ -23,7 +25,7 @@ public record ConfigOptions(
     }
 
     public static ConfigOptions defaults() {
-        return new ConfigOptions("config/", List.of(), Optional.empty(), Duration.ofSeconds(30), () -> true);
+        return new ConfigOptions("config/", List.of(), DiskCache.defaultRoot(), Duration.ofSeconds(30), () -> true);
     }
 
     public ConfigOptions withPrefix(String newPrefix) {

@@ -43,7 +43,7 @@ public final class ConfigValues {
                 }
             }
             files.forEach((key, entry) -> {
-                if (key.startsWith(scope.singles()) && !key.endsWith("/")) {
+                if (scope.isSingle(key) && !key.endsWith("/")) {
                     add(key, Map.of(scope.propertyOf(key), entry.value().toUtf8()));
                 }
             });

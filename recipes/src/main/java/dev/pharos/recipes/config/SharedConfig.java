@@ -7,6 +7,7 @@ import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.internal.config.InvalidConfigException;
 import dev.pharos.recipes.internal.config.ConfigFollower;
 import dev.pharos.recipes.internal.config.ConfigScope;
+import dev.pharos.recipes.internal.config.DiskCache;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -28,8 +29,8 @@ import java.util.function.Function;
  * int days = config.get().days();
  * }</pre>
  *
- * <p>This class reads the same keys as the Spring starter, such as {@code config/application.yml},
- * {@code config/orders.yml} and {@code config/orders/shipping/days}. The application appears in
+ * <p>This class reads the same keys as the Spring starter, such as {@code config/orders/application.yml}
+ * and {@code config/orders/shipping/days}. The application appears in
  * {@code pharos config status} and takes part in canary rollouts.
  *
  * <p><b>Guarantee.</b> The value is built from a consistent snapshot of the keys. If a change cannot be parsed, or your
@@ -68,21 +69,13 @@ public final class SharedConfig<T> implements AutoCloseable {
      */
     public static <T> SharedConfig<T> open(
             Client client, String application, ConfigOptions options, Function<ConfigValues, T> binder) {
-        if (application.isEmpty()) {
-            throw new IllegalArgumentException("the application name must not be empty; use a name such as orders");
-        }
-        ConfigKeys keys = new ConfigKeys(options.prefix());
+        ConfigKeys keys = new ConfigKeys(options.prefix(), application);
         List<ConfigScope> scopes =
-                ConfigScope.all(keys, List.of(ConfigKeys.SHARED_APPLICATION, application), options.profiles(), ",");
+                ConfigScope.all(keys.root(), List.of(ConfigKeys.SHARED_APPLICATION, application), options.profiles());
         Function<SortedMap<String, ConfigEntry>, T> bind =
                 files -> bind(binder, new ConfigValues(scopes, options.profiles(), files), files.keySet());
         ConfigFollower follower = new ConfigFollower(
-                client,
-                Optional.of(ConfigFollower.copyFile(
-                        options.cacheDirectory(),
-                        application,
-                        client.endpoints(),
-                        List.of(client.namespace().prefix().toHex(), scopes))));
+                client, options.cacheDirectory().map(root -> DiskCache.pathOf(root, client, application, scopes)));
         try {
             follower.load(
                     scopes,
@@ -105,7 +98,6 @@ public final class SharedConfig<T> implements AutoCloseable {
                         }
                     },
                     keys,
-                    application,
                     Duration.ZERO);
             return config;
         } catch (RuntimeException failure) {

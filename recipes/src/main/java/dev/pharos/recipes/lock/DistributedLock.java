@@ -222,6 +222,11 @@ public final class DistributedLock {
         return new DistributedLock(identity, type, sharedSession, acquisitions, margin);
     }
 
+    /** Returns the absolute name of this lock, with which its keys begin. */
+    public String name() {
+        return identity.name();
+    }
+
     String description() {
         return identity.name()
                 + switch (type) {

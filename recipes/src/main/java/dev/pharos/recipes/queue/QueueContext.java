@@ -9,7 +9,6 @@ import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.recipes.session.Session;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The session, keys and options that the classes of a queue share. */
@@ -28,7 +27,7 @@ record QueueContext(Session session, QueueKeys keys, QueueOptions options) {
     }
 
     WriteFence newFence() {
-        return session.newFence(List.of(keys.fencesPrefix()));
+        return session.newFence(keys.fencesPrefix());
     }
 
     /** Like {@link #commitWithRetries}, for a transaction whose conditions could hold again after it has failed. */

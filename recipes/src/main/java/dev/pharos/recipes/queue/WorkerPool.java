@@ -29,6 +29,7 @@ public final class WorkerPool implements AutoCloseable {
         this.queue = queue;
         this.handler = handler;
         this.workers = Stream.generate(QueueWorker::new).limit(count).toList();
+        queue.session().addWorkers(this::closeAsync, terminated());
         workers.forEach(QueueWorker::takeNext);
     }
 

@@ -50,9 +50,7 @@ import org.jspecify.annotations.Nullable;
  * another client owns is never overwritten, except by {@link #takeOver}. After {@link #close}, a request that was
  * delayed in the network cannot recreate the key.
  *
- * <p><b>Limits.</b> With a session from {@link Session#open}, the key is permanently gone when the lease is lost. If
- * the user has no permission to write under {@code pharos/fence/}, a lost response ends the lease, and a delayed
- * request can recreate the key until that lease has expired.
+ * <p><b>Limits.</b> With a session from {@link Session#open}, the key is permanently gone when the lease is lost.
  *
  * <p>This class is thread-safe. At most one write is in flight at a time.
  */
@@ -101,11 +99,11 @@ public final class PersistentKey implements AutoCloseable {
     private PersistentKeyState state = PersistentKeyState.PENDING;
     private CompletableFuture<Long> written = new CompletableFuture<>();
 
-    private PersistentKey(Session session, OwnWriteTracker tracker, Bytes value, List<String> fencePrefixes) {
+    private PersistentKey(Session session, OwnWriteTracker tracker, Bytes value, String fencePrefix) {
         this.session = session;
         this.client = session.client();
         this.tracker = tracker;
-        this.fence = session.newFence(fencePrefixes);
+        this.fence = session.newFence(fencePrefix);
         this.value = value;
         this.callbacks = client.dispatcher().serialExecutor();
         this.watcher = client.watchAsync(WatchOptions.key(tracker.key).withInitialState(), new WatchListener() {
@@ -150,7 +148,11 @@ public final class PersistentKey implements AutoCloseable {
 
     /** Starts maintaining the key, without waiting for the first write; see {@link #whenPresent}. */
     public static PersistentKey start(Session session, Bytes key, Bytes value) {
-        return new PersistentKey(session, new OwnWriteTracker(key, false), value, List.of(WriteFence.SHARED_PREFIX));
+        return new PersistentKey(
+                session,
+                new OwnWriteTracker(key, false),
+                value,
+                WriteFence.ownerOf(session.client()).fencePrefix());
     }
 
     /**
@@ -158,18 +160,21 @@ public final class PersistentKey implements AutoCloseable {
      * writing the key.
      */
     public static PersistentKey takeOver(Session session, Bytes key, Bytes value) {
-        return new PersistentKey(session, new OwnWriteTracker(key, true), value, List.of(WriteFence.SHARED_PREFIX));
+        return new PersistentKey(
+                session,
+                new OwnWriteTracker(key, true),
+                value,
+                WriteFence.ownerOf(session.client()).fencePrefix());
     }
 
     /**
-     * Starts maintaining the key, with an alternative prefix for the fence key that the user may write.
+     * Starts maintaining the key, with a fence key under the given prefix.
      *
      * @hidden
      */
     @Internal
     public static PersistentKey start(Session session, Bytes key, Bytes value, boolean takesOver, String fencePrefix) {
-        return new PersistentKey(
-                session, new OwnWriteTracker(key, takesOver), value, List.of(WriteFence.SHARED_PREFIX, fencePrefix));
+        return new PersistentKey(session, new OwnWriteTracker(key, takesOver), value, fencePrefix);
     }
 
     /**

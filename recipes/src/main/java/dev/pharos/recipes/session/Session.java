@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +64,7 @@ public final class Session implements AutoCloseable {
 
     private final Client client;
     private final Map<Bytes, CompletableFuture<?>> lastScans = new ConcurrentHashMap<>();
+    private final Set<Supplier<CompletableFuture<?>>> workerStops = ConcurrentHashMap.newKeySet();
     private final Duration ttl;
     private final OnLoss onLoss;
     private final Executor callbacks;
@@ -86,6 +89,8 @@ public final class Session implements AutoCloseable {
 
     /** A lost lease that may still exist and is to be renewed again; 0 for none. Used only by the current request. */
     private long resumable;
+
+    private Duration resumableTtl = Duration.ZERO;
 
     /**
      * Whether the lease may have a key that nothing would delete: a closed key that a restored cluster could contain
@@ -211,8 +216,8 @@ public final class Session implements AutoCloseable {
      * @hidden
      */
     @Internal
-    public WriteFence newFence(List<String> prefixes) {
-        return new WriteFence(fences, prefixes);
+    public WriteFence newFence(String prefix) {
+        return new WriteFence(fences, prefix);
     }
 
     /**
@@ -236,6 +241,27 @@ public final class Session implements AutoCloseable {
                 },
                 client.dispatcher().serialExecutor());
         return earlier.copy();
+    }
+
+    /**
+     * Registers work that should end before this session is closed.
+     *
+     * @hidden
+     */
+    @Internal
+    public void addWorkers(Supplier<CompletableFuture<?>> stop, CompletableFuture<?> ended) {
+        workerStops.add(stop);
+        whenDone(ended, (done, failure) -> workerStops.remove(stop));
+    }
+
+    /**
+     * Stops the registered work, and completes when it has ended.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<Void> stopWorkers() {
+        return CompletableFuture.allOf(workerStops.stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new));
     }
 
     /** A write may learn of a loss seconds before the next renewal would. */
@@ -318,7 +344,12 @@ public final class Session implements AutoCloseable {
                 ? client.leases().keepAliveAsync(ttl)
                 : client.leases().async().keepAlive(resumable);
         whenDone(next, (granted, failure) -> {
-            if (failure == null) {
+            if (failure == null && resumable != 0 && !granted.ttl().equals(resumableTtl)) {
+                // Another client has granted the ID again.
+                granted.stopRenewal();
+                resumable = 0;
+                requestLease();
+            } else if (failure == null) {
                 backoff.reset();
                 onGranted(granted);
             } else if (CompletionCause.of(failure) instanceof CallFailedException call && call.isClientClosed()) {
@@ -444,6 +475,7 @@ public final class Session implements AutoCloseable {
         }
         if (recovering) {
             resumable = onLoss == OnLoss.RESUME && reason == LeaseLossReason.NOT_RENEWED_IN_TIME ? lostLease.id() : 0;
+            resumableTtl = lostLease.ttl();
             requestLease();
         }
     }

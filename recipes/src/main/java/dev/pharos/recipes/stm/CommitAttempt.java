@@ -68,7 +68,7 @@ final class CommitAttempt {
     }
 
     private TxnResult commit(Txn txn, FairTurn turn) {
-        // Only these transactions need the permission for the prefix that the turns share with the receipts.
+
         if (isAppliedOnce()) {
             try {
                 return Futures.await(send(txn.and(turn.conditions(writes.keySet()))));

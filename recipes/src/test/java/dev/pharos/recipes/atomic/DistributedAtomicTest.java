@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class DistributedAtomicTest extends SharedServerTestBase {
     DistributedAtomicTest(TestServer server) {
-        super(server);
+        super(server, "n", "motto");
     }
 
     private String stored(String key) {
@@ -85,7 +85,7 @@ final class DistributedAtomicTest extends SharedServerTestBase {
     @Test
     void a_change_whose_response_was_lost_is_not_repeated() {
         try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(server.endpoint());
-                Client lossy = Client.connect(proxy.endpoint())) {
+                Client lossy = orders.connect(proxy.endpoint())) {
             DistributedAtomicLong counter = DistributedAtomicLong.of(lossy, "n");
             counter.add(5);
             proxy.dropResponses();

@@ -21,7 +21,7 @@ final class DistributedBarrierTest extends SharedServerTestBase {
     private static final Duration SHORT = Duration.ofMillis(50);
 
     DistributedBarrierTest(TestServer server) {
-        super(server);
+        super(server, "barrier", "countdown");
     }
 
     @Test

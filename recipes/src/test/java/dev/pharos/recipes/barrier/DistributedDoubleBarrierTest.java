@@ -27,7 +27,7 @@ final class DistributedDoubleBarrierTest extends SharedServerTestBase {
     private final Session session = resources.push(Session.open(client, TTL));
 
     DistributedDoubleBarrierTest(TestServer server) {
-        super(server);
+        super(server, "step");
     }
 
     private DistributedDoubleBarrier participant(int size) {

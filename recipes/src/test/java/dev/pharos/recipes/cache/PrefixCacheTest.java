@@ -8,9 +8,12 @@ import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.recipes.OwnServerTestBase;
+import dev.pharos.testkit.await.Await;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +117,7 @@ final class PrefixCacheTest extends OwnServerTestBase {
     void a_late_change_does_not_reset_the_age() {
         PausableExecutor threads = new PausableExecutor();
         List<Duration> tooYoung = new CopyOnWriteArrayList<>();
-        try (Client slow = Client.builder()
+        try (Client slow = orders.builder()
                         .endpoints(List.of(cluster.endpoint()))
                         .callbackExecutor(threads)
                         .build();
@@ -159,6 +162,20 @@ final class PrefixCacheTest extends OwnServerTestBase {
                             difference.after().orElseThrow().key().toUtf8().equals("a/1"))
                     .hasSize(1);
         }
+    }
+
+    @Test
+    void only_its_owner_can_read_the_file_also_after_an_update() throws IOException {
+        Path file = folder.resolve("cache");
+        client.kv().put("a/1", "x");
+        try (PrefixCache cache = PrefixCache.open(client, "a/", file)) {
+            Await.until(() -> Files.exists(file));
+            assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+            client.kv().put("a/2", "secret");
+            cache.sync();
+        }
+        assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)).contains("secret");
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test

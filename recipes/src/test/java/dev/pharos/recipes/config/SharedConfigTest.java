@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,6 +28,13 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class SharedConfigTest extends OwnServerTestBase {
     private record Shipping(int days, String city) {}
+
+    private Client root;
+
+    @BeforeEach
+    void connectAsRoot() {
+        root = resources.push(orders.connectAsRoot());
+    }
 
     private ConfigOptions options() {
         return ConfigOptions.defaults().withCacheDirectory(folder.resolve("cache"));
@@ -43,22 +51,22 @@ final class SharedConfigTest extends OwnServerTestBase {
     private String copy() throws IOException {
         try (Stream<Path> files = Files.list(Files.createDirectories(folder.resolve("cache")))) {
             Optional<Path> file =
-                    files.filter(each -> each.toString().endsWith(".json")).findFirst();
+                    files.filter(each -> !each.toString().endsWith(".new")).findFirst();
             return file.isEmpty() ? "" : Files.readString(file.get());
         }
     }
 
     @Test
     void the_most_specific_key_wins() {
-        client.kv()
+        root.kv()
                 .commit(Txn.of(
                         Put.of(
-                                "config/application.yml",
+                                "config/application/application.yml",
                                 "a: 1\nb: 1\nhosts: [x, y]\n---\nspring.config.activate.on-profile: '!dev &"
                                         + " !prod'\na: 9"),
-                        Put.of("config/orders.json", "{\"b\": 2, \"c\": 2, \"hosts\": [\"z\"]}"),
-                        Put.of("config/orders-dev.properties", "c=3\ndb.timeout=1s"),
-                        Put.of("config/orders,dev/db/timeout", "1m30s\n"),
+                        Put.of("config/orders/application.json", "{\"b\": 2, \"c\": 2, \"hosts\": [\"z\"]}"),
+                        Put.of("config/orders/application-dev.properties", "c=3\ndb.timeout=1s"),
+                        Put.of("config/orders/@dev/db/timeout", "1m30s\n"),
                         Put.of("config/orders-api/a", "9")));
 
         try (SharedConfig<ConfigValues> config =
@@ -76,7 +84,7 @@ final class SharedConfigTest extends OwnServerTestBase {
         try (SharedConfig<Shipping> config = open(client)) {
             config.addListener(seen::add);
             for (int number = 1; number <= 50; number++) {
-                client.kv()
+                root.kv()
                         .commit(Txn.of(
                                 Put.of("config/application/days", "" + number),
                                 Put.of("config/orders/city", "" + number)));
@@ -89,16 +97,16 @@ final class SharedConfigTest extends OwnServerTestBase {
 
     @Test
     void a_bad_change_is_rejected_as_a_whole_also_by_the_next_start() throws IOException {
-        client.kv().put("config/orders/days", "1");
+        root.kv().put("config/orders/days", "1");
         try (SharedConfig<Shipping> config = open(client)) {
-            client.kv().commit(Txn.of(Put.of("config/orders/days", "two"), Put.of("config/orders/city", "Bern")));
+            root.kv().commit(Txn.of(Put.of("config/orders/days", "two"), Put.of("config/orders/city", "Bern")));
             Await.until(() -> config.problem().isPresent() && copy().contains("config/orders/city"));
             assertThat(config.problem()).hasValue("config/orders/days: days must be a whole number");
             assertThat(config.get()).isEqualTo(new Shipping(1, ""));
         }
         try (SharedConfig<Shipping> config = open(client)) {
             assertThat(config.get()).isEqualTo(new Shipping(1, ""));
-            client.kv().put("config/orders/days", "2");
+            root.kv().put("config/orders/days", "2");
             Await.until(() -> config.get().equals(new Shipping(2, "Bern"))
                     && config.problem().isEmpty());
         }
@@ -107,15 +115,15 @@ final class SharedConfigTest extends OwnServerTestBase {
     @Test
     @Tag("long")
     void a_start_during_an_outage_needs_the_last_good_copy_and_catches_up() throws Exception {
-        client.kv().put("config/orders/days", "1");
-        try (Client hasty = Client.builder()
+        root.kv().put("config/orders/days", "1");
+        try (Client hasty = orders.builder()
                 .endpoints(List.of(cluster.endpoint()))
                 .callTimeout(Duration.ofSeconds(1))
                 .build()) {
             try (SharedConfig<Shipping> config = open(client)) {
                 Await.until(() -> !copy().isEmpty() && config.problem().isEmpty());
             }
-            client.kv().put("config/orders/days", "2");
+            root.kv().put("config/orders/days", "2");
             cluster.member(0).stop();
 
             assertThatThrownBy(() -> SharedConfig.open(hasty, "stock", options(), values -> values))

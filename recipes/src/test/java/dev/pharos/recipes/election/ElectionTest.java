@@ -44,7 +44,7 @@ final class ElectionTest extends SharedServerTestBase {
     private final Election election;
 
     ElectionTest(TestServer server) {
-        super(server);
+        super(server, "election", "plan");
         session = resources.push(Session.openRecovering(client, TTL));
         session.leaseAsync().join();
         election = Election.of(session, name);

@@ -129,7 +129,7 @@ final class LeaderLatchTest extends OwnServerTestBase {
     @Test
     void a_partitioned_leader_is_notified_before_another_is_elected() throws InterruptedException {
         try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
-                Client farClient = Client.connect(proxy.endpoint());
+                Client farClient = orders.connect(proxy.endpoint());
                 Session far = Session.openRecovering(farClient, SHORT_TTL);
                 Session near = Session.openRecovering(client, TTL);
                 LeaderLatch first = start(far, "far")) {

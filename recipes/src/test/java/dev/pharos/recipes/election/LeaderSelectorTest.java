@@ -29,7 +29,7 @@ final class LeaderSelectorTest extends SharedServerTestBase {
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     LeaderSelectorTest(TestServer server) {
-        super(server);
+        super(server, "selector");
     }
 
     private void awaitCandidates(int count) {

@@ -15,6 +15,7 @@ import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
+import dev.pharos.testservers.ServerKind;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
 import java.util.Collections;
@@ -44,7 +45,7 @@ final class DistributedLockTest extends SharedServerTestBase {
     private final DistributedLock lock = DistributedLock.of(session, "lock");
 
     DistributedLockTest(TestServer server) {
-        super(server);
+        super(server, "lock", "count", "data", "result", "never", "any", "unfenced/");
     }
 
     @Test
@@ -245,6 +246,16 @@ final class DistributedLockTest extends SharedServerTestBase {
             first.close();
             second.join().close();
         }
+    }
+
+    @Test
+    void the_remedy_for_a_denied_fence_also_allows_writing_it() {
+
+        assertThatThrownBy(DistributedLock.of(session, "unfenced")::tryAcquire)
+                .hasMessageContaining(
+                        server.kind() == ServerKind.PHAROS
+                                ? "pharos apps add orders --keys unfenced"
+                                : "permission denied");
     }
 
     @Test

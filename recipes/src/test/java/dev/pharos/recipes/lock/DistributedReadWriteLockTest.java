@@ -31,7 +31,7 @@ final class DistributedReadWriteLockTest extends SharedServerTestBase {
     private final DistributedReadWriteLock lock = DistributedReadWriteLock.of(session, "lock");
 
     DistributedReadWriteLockTest(TestServer server) {
-        super(server);
+        super(server, "lock", "seen", "written");
     }
 
     /** Requests the lock when this many keys exist, and returns when the new keys exist, too; a writer has two. */
@@ -109,7 +109,7 @@ final class DistributedReadWriteLockTest extends SharedServerTestBase {
     @Test
     void cancelling_a_downgrade_releases_the_lock() throws InterruptedException {
         try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(server.endpoint());
-                Client slow = Client.connect(proxy.endpoint());
+                Client slow = orders.connect(proxy.endpoint());
                 Session slowSession = Session.open(slow, TTL)) {
             DistributedReadWriteLock slowLock = DistributedReadWriteLock.of(slowSession, "lock");
             LockHandle writing = slowLock.writeLock().tryAcquire().orElseThrow();

@@ -27,7 +27,7 @@ final class DistributedSemaphoreTest extends SharedServerTestBase {
     private final DistributedSemaphore semaphore = DistributedSemaphore.of(session, "sem", 2);
 
     DistributedSemaphoreTest(TestServer server) {
-        super(server);
+        super(server, "sem", "work");
     }
 
     private CompletableFuture<LockHandle> request(int permits, int before) throws InterruptedException {

@@ -4,19 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.Credentials;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
+import dev.pharos.formats.internal.ApplicationRole.Preset;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testservers.TestApplications;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,14 +48,22 @@ final class EarlyHandOverTest {
     @BeforeAll
     static void start(@TempDir Path folder) throws InterruptedException {
         // A leader whose disk hangs for an election timeout gives up its leadership.
-        cluster = LocalCluster.start(folder, 3, "--unsafe-no-fsync", "--election-timeout=10000");
-        holders = connect(cluster.followers().get(0).endpoint());
-        waiters = connect(cluster.followers().get(1).endpoint());
+        cluster = LocalCluster.start(folder, 3, "--unsafe-no-fsync", "--election-timeout=10000", "--bcrypt-cost=4");
+        try (TestApplications applications = TestApplications.secure(cluster.endpoint())) {
+            Stream.of("holders", "waiters")
+                    .forEach(name -> applications.add(
+                            name,
+                            Preset.SERVICE,
+                            Map.of(Grant.KEYS, List.of("lock", "pages", "data", "none", "late", "any"))));
+        }
+        holders = connect("holders", cluster.followers().get(0).endpoint());
+        waiters = connect("waiters", cluster.followers().get(1).endpoint());
     }
 
-    private static Session connect(String endpoint) {
+    private static Session connect(String application, String endpoint) {
         Client client = Client.builder()
                 .endpoints(List.of(endpoint))
+                .credentials(new Credentials.UserPassword(application, TestApplications.passwordOf(application)))
                 .callTimeout(Await.TIMEOUT)
                 .build();
         Await.until("the stream is open", () -> client.kv().get("none").isEmpty() && client.supportsExtensions());
@@ -137,6 +151,7 @@ final class EarlyHandOverTest {
         UNANSWERED_WRITE,
         SHARED_GUARD,
         WRITE_WITH_THE_RELEASE,
+        RELEASED_BY_ANOTHER_APPLICATION,
         DELETED_BY_AN_OPERATOR;
 
         CompletableFuture<?> release(LockHandle holder) {
@@ -148,6 +163,8 @@ final class EarlyHandOverTest {
                     yield holder.closeAsync();
                 }
                 case WRITE_WITH_THE_RELEASE -> holder.commitAndReleaseAsync(write);
+                case RELEASED_BY_ANOTHER_APPLICATION ->
+                    waiters.client().release(List.of(holder.key()), holder.fencingToken());
                 case DELETED_BY_AN_OPERATOR -> holders.client().kv().async().delete(Delete.key(holder.key()));
             };
         }

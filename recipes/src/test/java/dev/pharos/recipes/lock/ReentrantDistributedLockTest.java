@@ -35,7 +35,7 @@ final class ReentrantDistributedLockTest extends SharedServerTestBase {
             DistributedLock.of(session, "lock").asJdkLock();
 
     ReentrantDistributedLockTest(TestServer server) {
-        super(server);
+        super(server, "lock", "both", "data");
     }
 
     private static <T> T onAnotherThread(Callable<T> call) throws ExecutionException, InterruptedException {

@@ -35,12 +35,12 @@ final class ClaimedItemTest extends SharedServerTestBase {
     private WorkQueue queue;
 
     ClaimedItemTest(TestServer server) {
-        super(server);
+        super(server, "queues/", "account", "paid", "nothing", "late", "current");
     }
 
     @BeforeEach
     void open(TestInfo test) {
-        name = test.getDisplayName();
+        name = "queues/" + test.getDisplayName();
         session = resources.push(Session.open(client, TTL));
         queue = WorkQueue.of(session, name, TWICE);
     }

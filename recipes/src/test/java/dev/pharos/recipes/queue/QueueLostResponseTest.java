@@ -40,7 +40,7 @@ final class QueueLostResponseTest extends OwnServerTestBase {
     @BeforeEach
     void openQueues() {
         proxy = resources.push(FaultInjectingProxy.forServer(cluster.endpoint()));
-        faultyClient = resources.push(Client.connect(proxy.endpoint()));
+        faultyClient = resources.push(orders.connect(proxy.endpoint()));
         queue = WorkQueue.of(resources.push(Session.open(client, TTL)), "q");
         faultyQueue = WorkQueue.of(Session.open(faultyClient, TTL), "q");
     }

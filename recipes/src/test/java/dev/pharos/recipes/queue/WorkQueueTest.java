@@ -37,7 +37,7 @@ final class WorkQueueTest extends SharedServerTestBase {
     private WorkQueue queue;
 
     WorkQueueTest(TestServer server) {
-        super(server);
+        super(server, "queues/");
     }
 
     @BeforeEach

@@ -97,7 +97,7 @@ final class PersistentKeyTest extends OwnServerTestBase {
     @Tag("long")
     void a_resumed_lease_costs_only_the_writes_that_were_missed() {
         try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
-                Client behind = Client.connect(proxy.endpoint());
+                Client behind = orders.connect(proxy.endpoint());
                 Session resuming = Session.openResuming(behind, Duration.ofSeconds(4));
                 PersistentKey unchanged = PersistentKey.start(resuming, "a", "1");
                 PersistentKey updated = PersistentKey.start(resuming, "updated", "1");
@@ -139,7 +139,7 @@ final class PersistentKeyTest extends OwnServerTestBase {
     @Tag("long")
     void a_lease_that_had_a_closed_key_is_not_resumed() {
         try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
-                Client behind = Client.connect(proxy.endpoint());
+                Client behind = orders.connect(proxy.endpoint());
                 Session resuming = Session.openResuming(behind, Duration.ofSeconds(4));
                 PersistentKey key = PersistentKey.start(resuming, "a", "1")) {
             PersistentKey closedBefore = PersistentKey.start(resuming, "before", "1");
@@ -216,7 +216,7 @@ final class PersistentKeyTest extends OwnServerTestBase {
     @Test
     void a_late_write_does_not_replace_a_newer_value() {
         try (AdversarialProxy network = AdversarialProxy.forServer(cluster.endpoint(), ServerKind.PHAROS);
-                Client delayed = Client.connect(network.endpoint());
+                Client delayed = orders.connect(network.endpoint());
                 Session delayedSession = Session.open(delayed, Duration.ofSeconds(60));
                 PersistentKey key = PersistentKey.start(delayedSession, "a", "1")) {
             key.whenPresent().join();
@@ -241,7 +241,7 @@ final class PersistentKeyTest extends OwnServerTestBase {
                 new Thread(task).start();
             }
         };
-        try (Client slow = Client.builder()
+        try (Client slow = orders.builder()
                         .endpoints(List.of(cluster.endpoint()))
                         .callbackExecutor(callbacks)
                         .build();

@@ -92,7 +92,7 @@ final class SessionTest extends OwnServerTestBase {
 
     @Test
     void a_session_ends_with_its_client() throws InterruptedException {
-        Client other = Client.connect(cluster.endpoint());
+        Client other = orders.connect();
         Session session = Session.openRecovering(other, TTL);
         RecordingSessionListener listener = new RecordingSessionListener();
         session.addListener(listener);
@@ -105,7 +105,7 @@ final class SessionTest extends OwnServerTestBase {
     @Test
     void a_session_that_never_had_a_lease_ends_with_its_client_too() throws InterruptedException {
         cluster.member(0).stop();
-        Client other = Client.connect(cluster.endpoint());
+        Client other = orders.connect();
         Session session = Session.openRecovering(other, TTL);
         RecordingSessionListener listener = new RecordingSessionListener();
         session.addListener(listener);

@@ -31,7 +31,7 @@ final class FairTurnTest extends SharedServerTestBase {
     private final List<CompletableFuture<?>> rivals = new ArrayList<>();
 
     FairTurnTest(TestServer server) {
-        super(server);
+        super(server, "n", "k", "guard");
     }
 
     /** Lets the rival add one. Returns when it has done so, or has lined up behind the update. */
@@ -42,7 +42,9 @@ final class FairTurnTest extends SharedServerTestBase {
     }
 
     private long countTurns() {
-        return client.kv().get(Get.prefix("pharos/receipt/turn/").countOnly()).count();
+        return client.kv()
+                .get(Get.prefix("apps/orders/.pharos/turns/").countOnly())
+                .count();
     }
 
     private void assertAllWereApplied(long added) {

@@ -33,7 +33,7 @@ final class StmTest extends SharedServerTestBase {
     private static final int ACCOUNTS = 5;
 
     StmTest(TestServer server) {
-        super(server);
+        super(server, "account/", "b", "new", "leader", "never");
     }
 
     @BeforeEach
@@ -175,14 +175,14 @@ final class StmTest extends SharedServerTestBase {
     @Test
     void a_conflict_names_the_keys_that_others_wrote() {
         assertThatThrownBy(() -> Stm.of(client).withMaxAttempts(3).run(tx -> {
-                    tx.put("c", tx.get("a").orElseThrow() + tx.get("b").orElseThrow());
+                    tx.put("new", tx.get("a").orElseThrow() + tx.get("b").orElseThrow());
                     return client.kv().put("b", "2");
                 }))
                 .isInstanceOfSatisfying(
                         WriteConflictException.class,
                         conflict -> assertThat(conflict.conflictingKeys()).containsExactly(Bytes.fromUtf8("b")))
                 .hasMessageContaining("\"b\"");
-        assertThat(stored("c")).isEmpty();
+        assertThat(stored("new")).isEmpty();
     }
 
     @Test
@@ -204,7 +204,7 @@ final class StmTest extends SharedServerTestBase {
     @Test
     void the_function_does_not_run_again_after_a_lost_response() {
         try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(server.endpoint());
-                Client lossy = Client.connect(proxy.endpoint())) {
+                Client lossy = orders.connect(proxy.endpoint())) {
             AtomicInteger runs = new AtomicInteger();
             CompletableFuture<Integer> result = Stm.of(lossy).runAsync(tx -> {
                 tx.put("a", tx.get("a").orElseThrow() + "!");
@@ -221,14 +221,14 @@ final class StmTest extends SharedServerTestBase {
     @Test
     void without_a_condition_the_outcome_is_unknown_after_a_lost_response() {
         try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(server.endpoint());
-                Client lossy = Client.connect(proxy.endpoint())) {
+                Client lossy = orders.connect(proxy.endpoint())) {
             lossy.kv().get("a");
             CompletableFuture<Boolean> result = Stm.of(lossy).runAsync(tx -> {
-                tx.put("c", "1");
+                tx.put("new", "1");
                 proxy.dropResponses();
                 return true;
             });
-            Await.until(() -> stored("c").isPresent());
+            Await.until(() -> stored("new").isPresent());
             proxy.heal();
             assertThatThrownBy(result::join).hasCauseInstanceOf(CallOutcomeUnknownException.class);
         }

@@ -34,7 +34,7 @@ final class TopicTest extends SharedServerTestBase {
     private Topic topic;
 
     TopicTest(TestServer server) {
-        super(server);
+        super(server, "topics/");
     }
 
     @BeforeEach
@@ -203,7 +203,7 @@ final class TopicTest extends SharedServerTestBase {
     void a_subscriber_gets_all_messages_after_a_compaction() throws InterruptedException {
         publish(0, 10);
         long offset = topic.publish("10");
-        client.kv().async().compact(offset).join();
+        root.kv().async().compact(offset).join();
         Subscription subscription = topic.subscribe(StartPosition.EARLIEST, received);
         assertThat(received.next(11)).hasSize(11).endsWith("10");
         subscription.close();

@@ -105,7 +105,7 @@ class RecipeHistoryTest {
         cluster.run("etcdctl user add root:secret");
         cluster.run("etcdctl user add app:secret");
         cluster.run("etcdctl role add app");
-        for (String prefix : List.of("locks/", "values/", "counters/", "pharos/receipt/", "filler")) {
+        for (String prefix : List.of("locks/", "values/", "counters/", "apps/app/", "filler")) {
             cluster.run("etcdctl role grant-permission app --prefix readwrite " + prefix);
         }
         cluster.run("etcdctl user grant-role app app");

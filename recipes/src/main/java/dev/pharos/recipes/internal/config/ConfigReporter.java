@@ -124,7 +124,7 @@ final class ConfigReporter implements AutoCloseable {
         synchronized (this) {
             if (report == null && !thread.isShutdown()) {
                 session = session == null ? Session.openRecovering(client, TTL) : session;
-                report = PersistentKey.start(session, key, value);
+                report = PersistentKey.start(session, key, value, false, key.toUtf8() + ".fence/");
             } else if (report != null && !value.equals(written)) {
                 report.update(value);
             }

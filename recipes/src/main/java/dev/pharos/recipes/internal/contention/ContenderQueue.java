@@ -57,19 +57,19 @@ public final class ContenderQueue {
     private final Session session;
     private final QueueMembership membership;
     private final List<String> keyPrefixes;
-    private final List<String> fencePrefixes;
+    private final String fencePrefix;
     private final boolean isAdvisory;
 
     private ContenderQueue(
             Session session,
             QueueMembership membership,
             List<String> keyPrefixes,
-            List<String> fencePrefixes,
+            String fencePrefix,
             boolean isAdvisory) {
         this.session = session;
         this.membership = membership;
         this.keyPrefixes = keyPrefixes;
-        this.fencePrefixes = fencePrefixes;
+        this.fencePrefix = fencePrefix;
         this.isAdvisory = isAdvisory;
     }
 
@@ -84,25 +84,25 @@ public final class ContenderQueue {
                 session,
                 new QueueMembership(Bytes.fromUtf8(name), DIRECT_KEYS),
                 List.of(name + "/"),
-                List.of(WriteFence.SHARED_PREFIX, siblingPrefix),
+                siblingPrefix,
                 false);
     }
 
     /** Returns a queue whose contenders write one key under each of these prefixes, all at one revision. */
     public ContenderQueue writing(String... prefixes) {
-        return new ContenderQueue(session, membership, List.of(prefixes), fencePrefixes, isAdvisory);
+        return new ContenderQueue(session, membership, List.of(prefixes), fencePrefix, isAdvisory);
     }
 
     /** Returns a queue whose contenders wait for the keys under {@code NAME/PART/}, instead of under {@code NAME/}. */
     public ContenderQueue waitingFor(String part) {
         QueueMembership others = new QueueMembership(prefix().concat(Bytes.fromUtf8(part)), DIRECT_KEYS);
-        return new ContenderQueue(session, others, keyPrefixes, fencePrefixes, isAdvisory);
+        return new ContenderQueue(session, others, keyPrefixes, fencePrefix, isAdvisory);
     }
 
     /** Returns a queue whose contenders also wait for the readers and writers of the lock with the same name. */
     public ContenderQueue exclusive() {
         QueueMembership all = new QueueMembership(membership.name(), LOCK_KEYS);
-        return new ContenderQueue(session, all, keyPrefixes, fencePrefixes, isAdvisory);
+        return new ContenderQueue(session, all, keyPrefixes, fencePrefix, isAdvisory);
     }
 
     /**
@@ -110,7 +110,7 @@ public final class ContenderQueue {
      * although it isn't first, and the caller decides whether it may proceed.
      */
     public ContenderQueue advisory() {
-        return new ContenderQueue(session, membership, keyPrefixes, fencePrefixes, true);
+        return new ContenderQueue(session, membership, keyPrefixes, fencePrefix, true);
     }
 
     /** Enters the queue and waits indefinitely; see {@link #enter(String, WaitLimit)}. */
@@ -169,7 +169,7 @@ public final class ContenderQueue {
         String name = Long.toHexString(lease.id()) + "." + LAST_NUMBER.incrementAndGet();
         List<String> keys = new ArrayList<>(keyPrefixes.size());
         keyPrefixes.forEach(prefix -> keys.add(prefix + name));
-        return QueuePosition.create(session, lease, keys, session.newFence(fencePrefixes));
+        return QueuePosition.create(session, lease, keys, session.newFence(fencePrefix));
     }
 
     /** The first contender. */

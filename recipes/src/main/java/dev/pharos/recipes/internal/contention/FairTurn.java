@@ -4,7 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
-import dev.pharos.recipes.internal.retry.RetryingCommitter;
+import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -58,21 +58,21 @@ public final class FairTurn {
     }
 
     /** Returns the prefix of the queue for a key. Keys whose checksums collide merely share their turns. */
-    public static Bytes prefixOf(Bytes key) {
+    public Bytes prefixOf(Bytes key) {
         return Bytes.fromUtf8(queueOf(key) + "/");
     }
 
-    private static String queueOf(Bytes key) {
+    private String queueOf(Bytes key) {
         CRC32 checksum = new CRC32();
         checksum.update(key.toByteString().asReadOnlyByteBuffer());
-        return RetryingCommitter.SHARED_PREFIX + "turn/" + Long.toHexString(checksum.getValue());
+        return WriteFence.ownerOf(client).turnPrefix(key) + Long.toHexString(checksum.getValue());
     }
 
     /** Returns the conditions for a write of these keys: no other update has the turn or waits for it. */
     public Compare[] conditions(Collection<Bytes> keys) {
         return keys.stream()
                 .filter(key -> !queues.contains(queueOf(key)))
-                .map(FairTurn::prefixOf)
+                .map(this::prefixOf)
                 .map(prefix -> Compare.absent(prefix).forAll(KeyRange.prefix(prefix)))
                 .toArray(Compare[]::new);
     }
@@ -84,7 +84,7 @@ public final class FairTurn {
     public CompletableFuture<Void> take(Collection<Bytes> keys) {
         boolean isLost =
                 positions.stream().anyMatch(position -> position.remaining().isZero());
-        if (!queues.addAll(keys.stream().map(FairTurn::queueOf).toList()) && !isLost) {
+        if (!queues.addAll(keys.stream().map(this::queueOf).toList()) && !isLost) {
             return CompletableFuture.completedFuture(null);
         }
         Session own = session == null ? Session.openRecovering(client, TTL) : session;

@@ -6,6 +6,7 @@ import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
+import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
@@ -42,17 +43,15 @@ import java.util.function.LongFunction;
  *
  * <p><b>Guarantee.</b> {@link #commitExactlyOnce} applies a transaction exactly once, even if the response is lost: the
  * transaction also writes a unique token, by which it is found again. The tokens are stored in sixteen keys under
- * {@code pharos/receipt/} that all users of the store share. Each key holds the token of the last transaction that
+ * the prefix of the client's application. Each key holds the token of the last transaction that
  * wrote it; earlier ones are found in the history of the store.
  *
  * <p><b>Limits.</b> If the cluster isn't back in time, or its history was compacted meanwhile, the future fails with
- * {@link CallOutcomeUnknownException}. A user whose permissions are limited to some keys needs access to these, too.
+ * {@link CallOutcomeUnknownException}.
  *
  * <p>Thread-safe.
  */
 public final class RetryingCommitter {
-    /** The prefix of the receipts, which every user of this class may read and write. */
-    public static final String SHARED_PREFIX = "pharos/receipt/";
 
     static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -70,7 +69,7 @@ public final class RetryingCommitter {
      * @param since a past revision of the store. A more recent revision leaves less history to search
      */
     public CompletableFuture<TxnResult> commitExactlyOnce(Txn txn, long since) {
-        IdempotencyToken token = IdempotencyToken.create(since);
+        IdempotencyToken token = IdempotencyToken.create(client, since);
         Txn withToken = txn.then(token.put());
         return new NonIdempotentCommit<>(
                         Optional.of(token),
@@ -90,13 +89,13 @@ public final class RetryingCommitter {
      * @param since a past revision of the store
      */
     public CompletableFuture<AddResponse> addExactlyOnce(Bytes key, long addend, Bytes turnPrefix, long since) {
-        IdempotencyToken token = IdempotencyToken.create(since);
+        IdempotencyToken token = IdempotencyToken.create(client, since);
         AddRequest request = AddRequest.newBuilder()
                 .setKey(key.toByteString())
                 .setAddend(addend)
                 .setReceiptKey(token.key().toByteString())
                 .setReceipt(token.value().toByteString())
-                .setFenceKey(ByteString.copyFromUtf8(WriteFence.permanentKey()))
+                .setFenceKey(ByteString.copyFromUtf8(WriteFence.permanentKey(client)))
                 .setTurnPrefix(turnPrefix.toByteString())
                 .build();
         LongFunction<CompletableFuture<AddResponse>> call = revision ->
@@ -145,10 +144,12 @@ public final class RetryingCommitter {
      */
     private record IdempotencyToken(Bytes key, Bytes value, long sinceRevision) {
         /** The first digit selects one of sixteen keys, so that a search doesn't read the tokens of all writers. */
-        static IdempotencyToken create(long revision) {
+        static IdempotencyToken create(Client client, long revision) {
             String number = UUID.randomUUID().toString();
             return new IdempotencyToken(
-                    Bytes.fromUtf8(SHARED_PREFIX + number.charAt(0)), Bytes.fromUtf8(number), revision);
+                    Bytes.fromUtf8(WriteFence.ownerOf(client).receiptPrefix() + number.charAt(0)),
+                    Bytes.fromUtf8(number),
+                    revision);
         }
 
         Put put() {
@@ -157,8 +158,14 @@ public final class RetryingCommitter {
 
         /** Returns the revision at which the transaction was applied; empty if it hasn't been applied by now. */
         CompletableFuture<Optional<Long>> findRevision(Client client) {
-            return client.kv().async().get(Get.key(key)).thenCompose(response -> {
-                Optional<KeyValue> latest = response.first().filter(pair -> pair.modRevision() > sinceRevision);
+            // A missing key may have been deleted with the token in it. Creating the key gives the search its end.
+            Txn read = Txn.when(Compare.absent(key))
+                    .then(Put.of(key, Bytes.EMPTY), Get.key(key))
+                    .otherwise(Get.key(key));
+            return client.kv().async().commit(read).thenCompose(response -> {
+                Optional<KeyValue> latest = response.get(response.succeeded() ? 1 : 0)
+                        .first()
+                        .filter(pair -> pair.modRevision() > sinceRevision);
                 if (latest.isEmpty() || latest.get().value().equals(value)) {
                     return CompletableFuture.completedFuture(latest.map(KeyValue::modRevision));
                 }

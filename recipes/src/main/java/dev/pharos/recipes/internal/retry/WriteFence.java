@@ -12,16 +12,14 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
 import io.grpc.Status;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -39,18 +37,15 @@ import java.util.function.LongFunction;
  * share the key, so a write of another caller may be rejected too; it is then sent again with a newer revision. The
  * key is bound to the lease, and a request that arrives after the end of the lease fails for that reason.
  *
- * <p><b>Permissions.</b> The fence key is stored under the first of the given prefixes that the user may write. If
- * there is none, or if the cluster rejects the key because it is full, the lease itself is the fence: after an unknown
- * outcome the client stops renewing it. A late write can then still be applied, but what it creates expires with the
- * lease.
+ * <p><b>Rejections.</b> The fence key is stored beside the data or under its owner. If the cluster rejects the key,
+ * for example because a quota is exhausted, the lease itself is the fence: the client stops renewing it. A late write
+ * can then still be applied, but what it creates expires with the lease.
  *
  * <p><b>Limit.</b> Nothing else may delete the fence key, and the store's revisions must not go back.
  *
  * <p>Thread-safe. Futures complete on the network thread. Cancelling one doesn't stop its request.
  */
 public final class WriteFence {
-    /** The usual prefix of fence keys, away from the keys that applications read. */
-    public static final String SHARED_PREFIX = "pharos/fence/";
 
     /** Stands for the lease of a fence key that is permanent. */
     public static final long NO_LEASE = 0;
@@ -67,18 +62,10 @@ public final class WriteFence {
 
     /** The state that the fences of one session share, to save requests. */
     public static final class Context {
-        private static final int MAX_PREFIXES = 1024;
-        private static final long RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
         private final Client client;
         private final LeaseLossListener leaseLoss;
         private final AtomicLong revision;
-        private final Map<String, Boolean> isWritable = new ConcurrentHashMap<>();
-
-        /** Prefixes whose fence key was denied when it was needed. Each cost a lease, so they aren't tried again. */
-        private final Set<String> unreliable = ConcurrentHashMap.newKeySet();
-
-        private volatile long checkedAt = System.nanoTime();
 
         /**
          * Creates the context.
@@ -90,27 +77,12 @@ public final class WriteFence {
             this.revision = new AtomicLong(revision);
             this.leaseLoss = leaseLoss;
         }
-
-        /** Called while a fence has no prefix, because the operator may have granted one since. */
-        private void recheckOccasionally() {
-            if (System.nanoTime() - checkedAt > RECHECK_NANOS) {
-                checkedAt = System.nanoTime();
-                isWritable.clear();
-            }
-        }
-
-        private void setWritable(String prefix, boolean value) {
-            if (isWritable.size() >= MAX_PREFIXES) {
-                isWritable.clear();
-            }
-            isWritable.put(prefix, value);
-        }
     }
 
     /** A request that can be applied as long as its fence key was not modified after its revision. */
-    private record Ticket(Optional<String> prefix, long lease, long revision) {
+    private record Ticket(String prefix, long lease, long revision) {
         String key() {
-            return prefix.orElseThrow() + (lease == NO_LEASE ? "fence" : "lease-" + Long.toHexString(lease));
+            return prefix + (lease == NO_LEASE ? "fence" : "lease-" + Long.toHexString(lease));
         }
 
         Compare isValid() {
@@ -119,25 +91,29 @@ public final class WriteFence {
     }
 
     private final Context context;
-    private final List<String> prefixes;
+    private final String prefix;
     private final Set<Ticket> unresolved = ConcurrentHashMap.newKeySet();
 
-    /** @param prefixes where the fence key may be stored, in the order of preference */
-    public WriteFence(Context context, List<String> prefixes) {
+    /** @param prefix where the fence key is stored */
+    public WriteFence(Context context, String prefix) {
         this.context = context;
-        this.prefixes = prefixes;
+        this.prefix = prefix;
     }
 
-    /** Returns a fence for writes without a session. Its key is permanent, and is stored with the receipts. */
+    /** Returns a fence for writes without a session. Its key is permanent, and belongs to the application. */
     public static WriteFence withoutSession(Client client, long knownRevision) {
         Context context = new Context(client, knownRevision, (lease, reason) -> {});
-        context.setWritable(RetryingCommitter.SHARED_PREFIX, true);
-        return new WriteFence(context, List.of(RetryingCommitter.SHARED_PREFIX));
+        return new WriteFence(context, ownerOf(client).fencePrefix());
+    }
+
+    /** Returns the keys of the application that a client belongs to. */
+    public static ApplicationKeys ownerOf(Client client) {
+        return ApplicationKeys.of(client.application(), client.user());
     }
 
     /** Returns the key of the fences {@link #withoutSession}. */
-    static String permanentKey() {
-        return new Ticket(Optional.of(RetryingCommitter.SHARED_PREFIX), NO_LEASE, 0).key();
+    static String permanentKey(Client client) {
+        return new Ticket(ownerOf(client).fencePrefix(), NO_LEASE, 0).key();
     }
 
     /**
@@ -156,76 +132,41 @@ public final class WriteFence {
      * @param txn is given the conditions that it must add to each writing transaction in its else branch
      */
     public CompletableFuture<TxnResult> send(long lease, Function<Compare[], Txn> txn) {
-        return settle().thenCompose(settled -> send(lease, txn, 0, 0));
+        return settle().thenCompose(settled -> send(lease, txn, 0));
     }
 
     /**
-     * Settles earlier writes, and starts a call whose server checks the fence. The first prefix must be writable.
+     * Settles earlier writes, and starts a call whose server checks the fence.
      *
      * @param call is given the revision after which the fence key must not have been modified
      */
     public <A> CompletableFuture<A> call(long lease, LongFunction<CompletableFuture<A>> call) {
         return settle().thenCompose(settled -> {
-            Ticket ticket = newTicket(prefixes.get(0), lease);
+            Ticket ticket = newTicket(lease);
             return track(ticket, call.apply(ticket.revision()));
         });
     }
 
-    private Ticket newTicket(String prefix, long lease) {
-        return new Ticket(Optional.of(prefix), lease, context.revision.get());
+    private Ticket newTicket(long lease) {
+        return new Ticket(prefix, lease, context.revision.get());
     }
 
-    /** @param choice the index of the first prefix that the user may be allowed to write */
-    @SuppressWarnings("FutureReturnValueIgnored") // The next stage flattens the nested future.
-    private CompletableFuture<TxnResult> send(long lease, Function<Compare[], Txn> txn, int choice, int rejections) {
-        if (choice == prefixes.size()) {
-            return commit(new Ticket(Optional.empty(), lease, 0), txn.apply(new Compare[0]))
-                    .thenApply(result -> {
-                        rememberChoice(choice);
-                        context.recheckOccasionally();
-                        return result;
-                    });
-        }
-        Boolean isWritable = context.isWritable.get(prefixes.get(choice));
-        if (Boolean.FALSE.equals(isWritable) || context.unreliable.contains(prefixes.get(choice))) {
-            return send(lease, txn, choice + 1, rejections);
-        }
-        Ticket ticket = newTicket(prefixes.get(choice), lease);
-        boolean isFirstUse = isWritable == null;
-        return commit(ticket, fenced(txn.apply(new Compare[] {ticket.isValid()}), ticket, isFirstUse))
-                .handle((result, failure) -> {
-                    if (failure != null) {
-                        return lease != NO_LEASE && is(failure, EtcdError.PERMISSION_DENIED)
-                                ? send(lease, txn, choice + 1, rejections)
-                                : CompletableFuture.<TxnResult>failedFuture(failure);
-                    } else if (isFirstUse) {
-                        rememberChoice(choice);
-                    }
-                    return unfenced(result, ticket, isFirstUse)
-                            .map(CompletableFuture::completedFuture)
-                            .orElseGet(() -> rejections < MAX_REJECTIONS
-                                    ? send(lease, txn, choice, rejections + 1)
-                                    : CompletableFuture.failedFuture(keptChanging(ticket)));
-                })
-                .thenCompose(next -> next);
+    /** Adds the condition, and a read that shows whether the condition has failed. */
+    private CompletableFuture<TxnResult> send(long lease, Function<Compare[], Txn> txn, int rejections) {
+        Ticket ticket = newTicket(lease);
+        Txn fenced = txn.apply(new Compare[] {ticket.isValid()})
+                .and(ticket.isValid())
+                .otherwise(Get.key(ticket.key()));
+        return commit(ticket, fenced)
+                .thenCompose(result -> unfenced(result, ticket)
+                        .map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> rejections < MAX_REJECTIONS
+                                ? send(lease, txn, rejections + 1)
+                                : CompletableFuture.failedFuture(keptChanging(ticket))));
     }
 
-    /**
-     * Adds the condition, and a read that shows whether it has failed. At the first use of a prefix, a write that is
-     * never executed lets the server check the permission now, and not when the key is needed.
-     */
-    private static Txn fenced(Txn txn, Ticket ticket, boolean isFirstUse) {
-        String key = ticket.key();
-        Txn fenced = txn.and(ticket.isValid());
-        if (isFirstUse) {
-            fenced = fenced.otherwise(
-                    Txn.when(Compare.exists(key), Compare.absent(key)).then(Put.of(key, "")));
-        }
-        return fenced.otherwise(Get.key(key));
-    }
-
-    /** Removes what {@link #fenced} has added. Returns empty if the fence has rejected the transaction. */
-    private static Optional<TxnResult> unfenced(TxnResult result, Ticket ticket, boolean isFirstUse) {
+    /** Removes the read of the fence key. Returns empty if the fence has rejected the transaction. */
+    private static Optional<TxnResult> unfenced(TxnResult result, Ticket ticket) {
         if (result.succeeded()) {
             return Optional.of(result);
         }
@@ -237,14 +178,7 @@ public final class WriteFence {
             return Optional.empty();
         }
         return Optional.of(
-                new TxnResult(result.revision(), false, result.results().subList(0, size - (isFirstUse ? 2 : 1))));
-    }
-
-    /** Called after a success, because a denial alone doesn't say whether the fence key was its reason. */
-    private void rememberChoice(int choice) {
-        for (int index = 0; index <= choice && index < prefixes.size(); index++) {
-            context.setWritable(prefixes.get(index), index == choice);
-        }
+                new TxnResult(result.revision(), false, result.results().subList(0, size - 1)));
     }
 
     private static CallFailedException keptChanging(Ticket ticket) {
@@ -293,12 +227,7 @@ public final class WriteFence {
     }
 
     private CompletableFuture<?> invalidate(Ticket ticket) {
-        if (ticket.prefix().isEmpty()) {
-            return abandon(
-                    ticket,
-                    "this user has no write permission for any of the prefixes " + prefixes
-                            + "; grant the permission for one of them");
-        }
+
         Put put = Put.of(ticket.key(), "");
         Txn advance = Txn.when(ticket.isValid()).then(ticket.lease() == NO_LEASE ? put : put.withLease(ticket.lease()));
         return context.client
@@ -309,9 +238,6 @@ public final class WriteFence {
                 .exceptionallyCompose(failure -> {
                     if (is(failure, EtcdError.LEASE_NOT_FOUND)) {
                         return CompletableFuture.completedFuture(null);
-                    } else if (is(failure, EtcdError.PERMISSION_DENIED) && ticket.lease() != NO_LEASE) {
-                        // The permission was revoked, or this is an old etcd, which doesn't check nested operations.
-                        context.unreliable.add(ticket.prefix().get());
                     }
                     return ticket.lease() != NO_LEASE
                                     && CompletionCause.of(failure) instanceof CallFailedException call

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 final class ConfigReporterTest extends OwnServerTestBase {
+    private static final String KEY = "config.status/orders/report";
+
     private static final class FailingOnce implements ConfigFollower.Application {
         private boolean hasFailed;
 
@@ -45,12 +47,12 @@ final class ConfigReporterTest extends OwnServerTestBase {
         List<LogRecord> logged = new CopyOnWriteArrayList<>();
         Logger logger = Logger.getLogger(ConfigReporter.class.getName());
         logger.setFilter(logged::add);
-        try (ConfigReporter reporter = new ConfigReporter(client, "report", new FailingOnce())) {
+        try (ConfigReporter reporter = new ConfigReporter(client, KEY, new FailingOnce())) {
             reporter.update(
                     Map.of("question", new ConfigQuestion(ConfigQuestion.Kind.REPORT, List.of())),
                     new ConfigReport.State(0, "", "", "", ""));
 
-            Await.until(() -> client.kv().get("report").isPresent());
+            Await.until(() -> client.kv().get(KEY).isPresent());
             assertThat(logged.get(0).getThrown()).hasMessage("no name yet");
         } finally {
             logger.setFilter(null);

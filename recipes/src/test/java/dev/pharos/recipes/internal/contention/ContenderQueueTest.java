@@ -27,7 +27,7 @@ final class ContenderQueueTest extends SharedServerTestBase {
     private final ContenderQueue queue = ContenderQueue.of(session, "line");
 
     ContenderQueueTest(TestServer server) {
-        super(server);
+        super(server, "line", "other");
     }
 
     private CompletableFuture<QueuePosition> enterAfter(int others) throws InterruptedException {
@@ -117,9 +117,9 @@ final class ContenderQueueTest extends SharedServerTestBase {
     void a_contender_becomes_first_after_a_compaction() throws InterruptedException {
         QueuePosition first = enterAfter(0).join();
         CompletableFuture<QueuePosition> second = enterAfter(1);
-        client.kv().compact(client.kv().put("other", "1").revision());
+        root.kv().compact(client.kv().put("other", "1").revision());
         first.release().join();
-        client.kv().compact(client.kv().put("other", "2").revision());
+        root.kv().compact(client.kv().put("other", "2").revision());
         assertThat(second.join().remaining()).isPositive();
     }
 

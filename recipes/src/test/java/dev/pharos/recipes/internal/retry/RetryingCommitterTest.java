@@ -13,11 +13,12 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.recipes.OrdersApplication;
+import dev.pharos.recipes.atomic.DistributedAtomicLong;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.wire.value.Bytes;
-import dev.pharos.wire.value.KeyRange;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,12 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 final class RetryingCommitterTest {
+    private static final String RECEIPTS = "apps/orders/.pharos/receipts/";
     private static final Txn CREATION = Txn.when(Compare.absent("a")).then(Put.of("a", "mine"));
 
     @TempDir
     private static Path folder;
 
     private static LocalCluster cluster;
+    private static OrdersApplication orders;
     private static Client other;
 
     private FaultInjectingProxy proxy;
@@ -46,8 +49,10 @@ final class RetryingCommitterTest {
 
     @BeforeAll
     static void start() throws InterruptedException {
-        cluster = LocalCluster.start(folder);
-        other = Client.connect(cluster.endpoint());
+        cluster = LocalCluster.start(folder.resolve("data"), "--bcrypt-cost=4");
+        orders = new OrdersApplication(cluster.endpoint(), folder);
+        orders.create();
+        other = orders.connectAsRoot();
     }
 
     @AfterAll
@@ -59,9 +64,9 @@ final class RetryingCommitterTest {
     @BeforeEach
     void connect() {
         proxy = FaultInjectingProxy.forServer(cluster.endpoint());
-        client = Client.connect(proxy.endpoint());
+        client = orders.connect(proxy.endpoint());
         committer = new RetryingCommitter(client);
-        other.kv().delete(Delete.range(KeyRange.all()));
+        other.kv().commit(Txn.of(Delete.key("a"), Delete.prefix("apps/")));
         before = client.kv().get(Get.key("a")).revision();
     }
 
@@ -78,7 +83,7 @@ final class RetryingCommitterTest {
     }
 
     private static void overwriteToken() {
-        List<KeyValue> tokens = other.kv().get(Get.prefix("pharos/receipt/")).keyValues();
+        List<KeyValue> tokens = other.kv().get(Get.prefix(RECEIPTS)).keyValues();
         assertThat(tokens).hasSize(1);
         other.kv().put(Put.of(tokens.get(0).key(), Bytes.fromUtf8("another")));
     }
@@ -102,6 +107,21 @@ final class RetryingCommitterTest {
         proxy.heal();
         assertThat(result.join().revision()).isEqualTo(written.modRevision());
         assertThat(other.kv().get("a").orElseThrow().value()).isEqualTo(Bytes.fromUtf8("theirs"));
+    }
+
+    @Test
+    void an_addition_whose_receipt_was_deleted_is_not_applied_again() {
+        Await.until(() -> client.kv().get("a").isEmpty() && client.supportsExtensions());
+        DistributedAtomicLong counter = DistributedAtomicLong.of(client, "a");
+        counter.add(1);
+        proxy.dropResponses();
+        CompletableFuture<Long> sum = counter.addAsync(100);
+        Await.until(() -> DistributedAtomicLong.of(other, "a").get() == 101);
+        assertThat(other.kv().get(Get.prefix(RECEIPTS)).keyValues()).isNotEmpty();
+        other.kv().delete(Delete.prefix(RECEIPTS));
+        proxy.heal();
+        assertThat(sum.join()).isEqualTo(101);
+        assertThat(counter.get()).isEqualTo(101);
     }
 
     @Test

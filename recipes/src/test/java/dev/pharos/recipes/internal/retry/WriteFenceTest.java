@@ -138,8 +138,8 @@ final class WriteFenceTest {
         lockWithALateRequest(session);
         lockWithALateRequest(session);
         assertThat(keys())
-                .containsExactly(
-                        "pharos/fence/lease-" + Long.toHexString(session.lease().id()));
+                .containsExactly("app/report.fence/lease-"
+                        + Long.toHexString(session.lease().id()));
     }
 
     @Test
@@ -147,14 +147,13 @@ final class WriteFenceTest {
         Session session = open("root");
         long lease = session.leaseAsync().join().id();
         root.kv().put(Put.of("fences/lease-" + Long.toHexString(lease), ""));
-        CompletableFuture<?> written = session.newFence(List.of("fences/")).send(lease, Txn.of(Put.of("a", "")));
+        CompletableFuture<?> written = session.newFence("fences/").send(lease, Txn.of(Put.of("a", "")));
         written.join();
         assertThat(root.kv().get("a").orElseThrow().version()).isOne();
     }
 
     @Test
-    void a_user_who_may_only_read_the_shared_prefix_has_its_fence_beside_the_lock() throws InterruptedException {
-        grant(Permission.Type.READ, "pharos/");
+    void a_user_with_a_single_prefix_has_its_fence_beside_the_lock() throws InterruptedException {
         grant(Permission.Type.READWRITE, "app/");
         Session session = open("app");
         lockWithALateRequest(session);
@@ -164,8 +163,9 @@ final class WriteFenceTest {
     }
 
     @Test
-    void a_user_without_a_place_for_the_fence_gives_up_its_lease_after_a_lost_response() throws InterruptedException {
+    void a_user_who_may_only_read_the_fence_gives_up_its_lease_after_a_lost_response() throws InterruptedException {
         grant(Permission.Type.READWRITE, "app/report/");
+        grant(Permission.Type.READ, "app/report.fence/");
         Session session = open("app");
         DistributedLock lock = DistributedLock.of(session, "app/report");
         lock.acquire(LONG).close();
@@ -176,9 +176,8 @@ final class WriteFenceTest {
     }
 
     @Test
-    void a_denial_of_the_lock_itself_names_the_lock() {
+    void a_denial_of_the_lock_names_the_lock_and_its_fence() {
         assertThatThrownBy(DistributedLock.of(open("app"), "app/report")::tryAcquire)
-                .hasMessageContainingAll("app/report", "permission denied")
-                .hasMessageNotContaining("fence");
+                .hasMessageContainingAll("app/report was not acquired", "app/report.fence/", "permission denied");
     }
 }
