@@ -16,6 +16,8 @@
   <description>Client for service discovery on the API of etcd: registration, load balancing, health checks.</description>
 
   <properties>
+    <!-- These tests often wait for leases and timeouts. -->
+    <test.forks>3</test.forks>
     <module.name>dev.pharos.discovery</module.name>
     <!-- Applications use this module, so the profile "quick" builds its Javadoc. -->
     <maven.javadoc.skip>false</maven.javadoc.skip>

@@ -1,6 +1,9 @@
 package dev.pharos.discovery;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.DiscoveryOptions.DrainAcks;
 import dev.pharos.discovery.admin.DiscoveryAdmin;
@@ -24,9 +27,12 @@ import dev.pharos.wire.Internal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,9 +61,12 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
     private final DiscoveryOptions options;
     private final DiscoveryKeys keys;
     private final Map<String, ServiceView> views = new ConcurrentHashMap<>();
+    private final Set<Registration> registrations = ConcurrentHashMap.newKeySet();
+
     private final EtcdNamingClient etcdNaming;
     private final SharedSessions sessions;
     private final ConsumerAckReporter acks;
+    private volatile long firstLookupNanos;
 
     private DiscoveryClient(Client client, boolean ownsClient, DiscoveryOptions options) {
         this.client = client;
@@ -119,6 +128,8 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
      */
     public Registration register(RegistrationRequest request) {
         Registration registration = Registration.start(client, sessions, keys, request, options.metrics());
+        registrations.add(registration);
+        detach(registration.whenClosed().thenRun(() -> registrations.remove(registration)));
         acks.onRegistered();
         return registration;
     }
@@ -150,6 +161,9 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
     }
 
     private ServiceView open(String fullName) {
+        if (views.isEmpty()) {
+            firstLookupNanos = System.nanoTime();
+        }
         Matcher parts = NAME_IN_SITE.matcher(fullName);
         Optional<String> site = parts.matches() ? Optional.of(parts.group(2)) : Optional.empty();
         String name = site.isPresent() ? parts.group(1) : fullName;
@@ -170,7 +184,17 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
 
     private ServiceCatalog.Options catalogOptions(Optional<Path> file) {
         return new ServiceCatalog.Options(
-                options.selfPreservation(), file, CatalogBudget.perService(options.maxServiceBytes()));
+                options.selfPreservation(),
+                file,
+                CatalogBudget.perService(options.maxServiceBytes()),
+                isInOutage() ? Duration.ZERO : options.cacheDelay());
+    }
+
+    /** Returns whether no view has had a response, although the first has waited long enough. */
+    private boolean isInOutage() {
+        return !views.isEmpty()
+                && System.nanoTime() - firstLookupNanos > options.cacheDelay().toNanos() / 2
+                && views.values().stream().noneMatch(ServiceView::isReady);
     }
 
     /** Starts acknowledging drains, until the returned subscription is closed. */
@@ -178,7 +202,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         if (options.acks() == DrainAcks.OFF) {
             return () -> {};
         }
-        String prefix = keys.consumerAckPrefix(service);
+        String prefix = acks.prefixOf(keys, service);
         acks.add(prefix, ServiceSnapshot.EMPTY);
         Subscription unused = catalog.addListener(update -> acks.onChange(
                 prefix,
@@ -226,9 +250,20 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         return "DiscoveryClient at " + client.endpoints() + ", services: " + new TreeMap<>(views).values();
     }
 
-    /** Stops watching services. Close all registrations before you close this client. */
+    /** Drains and removes the instances that this client has registered, all at the same time, and waits for that. */
+    public void deregisterAll() {
+        List<CompletableFuture<Void>> drains = registrations.stream()
+                .map(registration -> CompletableFuture.runAsync(
+                                registration::close, task -> new Thread(task, "pharos-drain").start())
+                        .thenCompose(started -> registration.whenClosed()))
+                .toList();
+        drains.forEach(Futures::awaitUninterruptibly);
+    }
+
+    /** Deregisters the instances that are still registered, and stops watching services. */
     @Override
     public void close() {
+        deregisterAll();
         views.values().forEach(ServiceView::close);
         etcdNaming.close();
         acks.close();

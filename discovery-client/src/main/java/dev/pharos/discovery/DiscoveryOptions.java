@@ -7,6 +7,7 @@ import dev.pharos.discovery.metrics.DiscoveryMetrics;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.SiteKeys;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -16,7 +17,8 @@ import java.util.Optional;
  * @param selfPreservation when to keep instances that the registry has lost
  * @param loadBalancer the options of the default load balancer
  * @param cacheDirectory the directory in which watched services are cached, so that the application can start while the
- *     registry is unavailable. The directory must exist, and no other process may use it
+ *     registry is unavailable. The directory must exist
+ * @param cacheDelay how long the registry may take to respond before the cached instances are used
  * @param acks whether this consumer acknowledges draining instances
  * @param metrics the receiver of the metrics
  * @param site the name of the site in which this application runs. It is required only if the application refers to its
@@ -29,6 +31,7 @@ public record DiscoveryOptions(
         SelfPreservationOptions selfPreservation,
         LoadBalancerOptions loadBalancer,
         Optional<Path> cacheDirectory,
+        Duration cacheDelay,
         DrainAcks acks,
         DiscoveryMetrics metrics,
         Optional<String> site,
@@ -38,6 +41,7 @@ public record DiscoveryOptions(
             SelfPreservationOptions.defaults(),
             LoadBalancerOptions.defaults(),
             Optional.empty(),
+            Duration.ZERO,
             DrainAcks.ON,
             DiscoveryMetrics.NONE,
             Optional.empty(),
@@ -64,36 +68,75 @@ public record DiscoveryOptions(
 
     public DiscoveryOptions withKeys(DiscoveryKeys other) {
         return new DiscoveryOptions(
-                other, selfPreservation, loadBalancer, cacheDirectory, acks, metrics, site, maxServiceBytes);
+                other,
+                selfPreservation,
+                loadBalancer,
+                cacheDirectory,
+                cacheDelay,
+                acks,
+                metrics,
+                site,
+                maxServiceBytes);
     }
 
     public DiscoveryOptions withSelfPreservation(SelfPreservationOptions other) {
-        return new DiscoveryOptions(keys, other, loadBalancer, cacheDirectory, acks, metrics, site, maxServiceBytes);
+        return new DiscoveryOptions(
+                keys, other, loadBalancer, cacheDirectory, cacheDelay, acks, metrics, site, maxServiceBytes);
     }
 
     public DiscoveryOptions withLoadBalancer(LoadBalancerOptions other) {
         return new DiscoveryOptions(
-                keys, selfPreservation, other, cacheDirectory, acks, metrics, site, maxServiceBytes);
+                keys, selfPreservation, other, cacheDirectory, cacheDelay, acks, metrics, site, maxServiceBytes);
     }
 
     public DiscoveryOptions withCacheDirectory(Path directory) {
+        return withCacheDirectory(directory, Duration.ZERO);
+    }
+
+    /** Uses the possibly outdated cache only if the registry has not responded within a delay. */
+    public DiscoveryOptions withCacheDirectory(Path directory, Duration delay) {
         return new DiscoveryOptions(
-                keys, selfPreservation, loadBalancer, Optional.of(directory), acks, metrics, site, maxServiceBytes);
+                keys,
+                selfPreservation,
+                loadBalancer,
+                Optional.of(directory),
+                delay,
+                acks,
+                metrics,
+                site,
+                maxServiceBytes);
     }
 
     public DiscoveryOptions withoutDrainAcks() {
         return new DiscoveryOptions(
-                keys, selfPreservation, loadBalancer, cacheDirectory, DrainAcks.OFF, metrics, site, maxServiceBytes);
+                keys,
+                selfPreservation,
+                loadBalancer,
+                cacheDirectory,
+                cacheDelay,
+                DrainAcks.OFF,
+                metrics,
+                site,
+                maxServiceBytes);
     }
 
     /** Sets the receiver of the metrics. The package {@code dev.pharos.discovery.metrics} has implementations. */
     public DiscoveryOptions withMetrics(DiscoveryMetrics recorder) {
         return new DiscoveryOptions(
-                keys, selfPreservation, loadBalancer, cacheDirectory, acks, recorder, site, maxServiceBytes);
+                keys,
+                selfPreservation,
+                loadBalancer,
+                cacheDirectory,
+                cacheDelay,
+                acks,
+                recorder,
+                site,
+                maxServiceBytes);
     }
 
     public DiscoveryOptions withMaxServiceBytes(long bytes) {
-        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, cacheDirectory, acks, metrics, site, bytes);
+        return new DiscoveryOptions(
+                keys, selfPreservation, loadBalancer, cacheDirectory, cacheDelay, acks, metrics, site, bytes);
     }
 
     public DiscoveryOptions withSite(String name) {
@@ -102,6 +145,7 @@ public record DiscoveryOptions(
                 selfPreservation,
                 loadBalancer,
                 cacheDirectory,
+                cacheDelay,
                 acks,
                 metrics,
                 Optional.of(new SiteKeys(name).site()),

@@ -4,6 +4,7 @@ import dev.pharos.testkit.architecture.ArchitectureRules;
 import dev.pharos.testkit.architecture.FrozenApi;
 import dev.pharos.testkit.architecture.PackageMap;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {
@@ -38,6 +39,6 @@ final class ArchitectureTest {
 
     @Test
     void the_public_api_is_compatible_with_the_release() throws IOException {
-        FrozenApi.checkJava("dev.pharos.discovery");
+        FrozenApi.checkJava(List.of("dev.pharos.app", "dev.pharos.discovery"));
     }
 }

@@ -3,6 +3,8 @@ package dev.pharos.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.app.Pharos;
+import dev.pharos.app.PharosOptions;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.model.Subscription;
@@ -13,6 +15,8 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.discovery.registration.RegistrationState;
+import dev.pharos.formats.internal.ApplicationRole;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceOverride;
@@ -22,6 +26,7 @@ import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +39,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -43,21 +49,26 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class DiscoveryClientTest {
     private static final Duration TTL = Duration.ofSeconds(10);
 
+    private final SecuredRegistry registry;
     private final Client client;
+    private final DiscoveryClient operator;
     private final DiscoveryClient discovery;
     private final String service = "orders-" + UUID.randomUUID();
     private final RegistrationRequest request =
             RegistrationRequest.of(service).withHost("10.0.0.7").withPort("http", 8080);
 
-    DiscoveryClientTest(TestServer server) {
-        client = Client.connect(server.endpoint());
+    DiscoveryClientTest(TestServer server, @TempDir Path directory) {
+        registry = new SecuredRegistry(server.endpoint(), directory, service);
+        client = registry.connect();
+        operator = DiscoveryClient.of(registry.operator());
         discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
     }
 
     @AfterEach
     void stop() {
         discovery.close();
-        client.close();
+        operator.close();
+        registry.close();
     }
 
     @Test
@@ -104,7 +115,7 @@ final class DiscoveryClientTest {
                 .withStatus(InstanceStatus.WARMING)
                 .withDrainTimeout(Duration.ofHours(1))
                 .withDrainDelay(Duration.ofHours(1)));
-        discovery.admin().override(service, "a", InstanceOverride.status(override, ""));
+        operator.admin().override(service, "a", InstanceOverride.status(override, ""));
         SnapshotWaiter.awaitSnapshot(
                 view,
                 snapshot -> snapshot.find("a")
@@ -169,8 +180,7 @@ final class DiscoveryClientTest {
     @Test
     void an_override_takes_precedence_and_outlives_the_registration() {
         ServiceView view = discovery.service(service);
-        discovery
-                .admin()
+        operator.admin()
                 .override(service, "10.0.0.7:8080", InstanceOverride.status(InstanceStatus.MAINTENANCE, "new disk"));
         Registration first = discovery.register(request);
         SnapshotWaiter.awaitSnapshot(
@@ -181,10 +191,9 @@ final class DiscoveryClientTest {
             SnapshotWaiter.awaitSnapshot(
                     view,
                     snapshot -> snapshot.size() == 1 && snapshot.available().isEmpty());
-            discovery.admin().clearOverride(service, "10.0.0.7:8080");
+            operator.admin().clearOverride(service, "10.0.0.7:8080");
             SnapshotWaiter.awaitSnapshot(view, snapshot -> snapshot.available().size() == 1);
-            discovery
-                    .admin()
+            operator.admin()
                     .override(service, "10.0.0.7:8080", InstanceOverride.weight(7, "slow disk"), Duration.ofSeconds(1));
             SnapshotWaiter.awaitSnapshot(
                     view, snapshot -> snapshot.available().get(0).weight() == 7);
@@ -229,7 +238,8 @@ final class DiscoveryClientTest {
 
     @Test
     void a_catalog_has_all_services_and_their_settings() {
-        discovery.admin().updateSettings(service, before -> new ServiceSettings(Map.of("mode", "tcp")));
+        registry.grant(Grant.CALLS, ApplicationRole.ALL_SERVICES);
+        operator.admin().updateSettings(service, before -> new ServiceSettings(Map.of("mode", "tcp")));
         try (Registration registration = discovery.register(request);
                 ServiceCatalog catalog = discovery.catalog()) {
             registration.registered().join();
@@ -273,5 +283,50 @@ final class DiscoveryClientTest {
         assertThatThrownBy(() -> registration.setStatus(InstanceStatus.UP)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> discovery.register(RegistrationRequest.of("a/b")))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    /** Returns options whose cache file contains only the instance "old", which "new" has replaced since. */
+    private DiscoveryOptions withOutdatedCache(Path directory) {
+        DiscoveryOptions options = DiscoveryOptions.defaults().withCacheDirectory(directory, Duration.ofMinutes(1));
+        RegistrationRequest undrained = request.withDrainTimeout(Duration.ZERO);
+        Registration old = discovery.register(undrained.withId("old"));
+        try (DiscoveryClient earlier = DiscoveryClient.of(client, options)) {
+            SnapshotWaiter.awaitAvailable(earlier.service(service), Set.of("old"));
+        }
+        old.close();
+        discovery.register(undrained.withId("new")).registered().join();
+        return options;
+    }
+
+    @Test
+    void an_outdated_cache_file_is_never_visible_if_the_registry_responds(@TempDir Path cache) {
+        try (DiscoveryClient restarted = DiscoveryClient.of(registry.connect(), withOutdatedCache(cache))) {
+            ServiceSnapshot first =
+                    SnapshotWaiter.awaitSnapshot(restarted.service(service), snapshot -> snapshot.size() > 0);
+
+            assertThat(first.instances()).extracting(ServiceInstance::id).containsExactly("new");
+        }
+    }
+
+    @Test
+    void an_outdated_cache_file_is_used_in_an_outage(@TempDir Path cache) {
+        try (Client away = registry.builder().endpoints(List.of("127.0.0.1:1")).build();
+                DiscoveryClient restarted = DiscoveryClient.of(away, withOutdatedCache(cache))) {
+            ServiceView view = restarted.service(service);
+
+            assertThat(view.whenAvailable(Duration.ofMillis(100)).join().available())
+                    .extracting(ServiceInstance::id)
+                    .containsExactly("old");
+            assertThat(view.isReady()).isFalse();
+        }
+    }
+
+    @Test
+    void a_service_without_instances_does_not_look_like_a_missing_permission() {
+        try (Pharos pharos = Pharos.of(service, client, PharosOptions.defaults().withoutDiskCache())) {
+            assertThat(pharos.discovery().service(service).explain().join()).hasMessageContaining("no instance of");
+
+            assertThat(pharos.health().problems()).isEmpty();
+        }
     }
 }

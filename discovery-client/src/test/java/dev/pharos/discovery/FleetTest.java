@@ -93,7 +93,7 @@ final class FleetTest {
     private void awaitFollowers(int count) {
         Await.until(
                 count + " programs follow",
-                () -> parsedAcks().stream().mapToInt(ConsumerAck::followers).sum() == count);
+                () -> parsedAcks().stream().mapToInt(ConsumerAck::consumers).sum() == count);
     }
 
     private Registration registered() {

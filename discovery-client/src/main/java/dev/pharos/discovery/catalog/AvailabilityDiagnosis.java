@@ -192,7 +192,8 @@ final class AvailabilityDiagnosis {
     /** Reads the names of all services, or returns only this one if the user may not read the others. */
     private CompletableFuture<Set<String>> serviceNames() {
         return prefix.startsWith(keys.rootPrefix())
-                ? serviceNamesFrom(keys.rootPrefix(), new TreeSet<>()).exceptionally(rejected -> Set.of(service))
+                ? serviceNamesFrom(RegistryAccess.startOfNameSearch(keys), new TreeSet<>())
+                        .exceptionally(rejected -> Set.of(service))
                 : CompletableFuture.completedFuture(Set.of(service));
     }
 

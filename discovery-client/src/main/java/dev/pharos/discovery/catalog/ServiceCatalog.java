@@ -99,6 +99,12 @@ public final class ServiceCatalog implements AutoCloseable {
     private final CatalogKeySpace keySpace;
     private final SelfPreservationOptions options;
     private final PrefixCache cache;
+    private final CompletableFuture<Void> revealed = new CompletableFuture<>();
+
+    /** The services that wait for the end of {@link Options#fileDelay}. */
+    @GuardedBy("this")
+    private final Set<String> concealed = new HashSet<>();
+
     private final SiteOverlay sites;
     private final CompletableFuture<?> loaded;
     private final Executor callbacks;
@@ -155,6 +161,15 @@ public final class ServiceCatalog implements AutoCloseable {
             CatalogKeySpace keySpace,
             SelfPreservationOptions options,
             Function<ServiceCatalog, SiteOverlay> overlay) {
+        this(client, keySpace, options, Duration.ZERO, overlay);
+    }
+
+    private ServiceCatalog(
+            Client client,
+            CatalogKeySpace keySpace,
+            SelfPreservationOptions options,
+            Duration fileDelay,
+            Function<ServiceCatalog, SiteOverlay> overlay) {
         this.client = client;
         this.keySpace = keySpace;
         this.options = options;
@@ -165,12 +180,45 @@ public final class ServiceCatalog implements AutoCloseable {
             this.sites = overlay.apply(this);
             InitialState state = cache.addListenerAndGetState(this::apply);
             this.applied = state.inherited().before();
+            if (fileDelay.isZero() || state.inherited().changes().isEmpty()) {
+                revealed.complete(null);
+            } else {
+                detach(revealWithin(fileDelay));
+            }
             apply(state.inherited());
             this.cachedServices = services;
             this.awaitsSites = true;
             apply(state.since());
-            this.loaded = cache.ready().thenCompose(first -> withSites(sites::whenLoaded));
+            this.loaded = cache.ready().thenRun(this::reveal).thenCompose(first -> withSites(sites::whenLoaded));
         }
+    }
+
+    /** Publishes the services of the cache file, with the corrections of the registry if it has responded. */
+    private synchronized void reveal() {
+        if (!revealed.isDone()) {
+            awaitsSites = cache.isReady();
+            evaluate(Set.copyOf(concealed));
+            awaitsSites = true;
+            concealed.clear();
+            revealed.complete(null);
+        }
+    }
+
+    /** Instances in the file were probably redeployed if the registry has others, and lost if it has none. */
+    private boolean wasReplaced(String service) {
+        return !revealed.isDone()
+                && keySpace.findLeasedInstance(service, cache.snapshot()).isPresent();
+    }
+
+    boolean isRevealed() {
+        return revealed.isDone();
+    }
+
+    /** Completes when the catalog no longer holds back the content of its file, at the latest after a delay. */
+    CompletableFuture<Void> revealWithin(Duration delay) {
+        return revealed.copy()
+                .completeOnTimeout(null, delay.toNanos(), TimeUnit.NANOSECONDS)
+                .thenRunAsync(this::reveal, callbacks);
     }
 
     /**
@@ -183,6 +231,7 @@ public final class ServiceCatalog implements AutoCloseable {
                 client,
                 new CatalogKeySpace(prefix, keys, InstanceCodec.of(keys), options.file(), options.budget()),
                 options.selfPreservation(),
+                options.fileDelay(),
                 catalog -> new SiteFailover(catalog, keys.rootPrefix()));
     }
 
@@ -194,13 +243,15 @@ public final class ServiceCatalog implements AutoCloseable {
         CatalogKeySpace original = new CatalogKeySpace(
                 source.prefix(), source.keys(), InstanceCodec.of(source.keys()), options.file(), options.budget());
         if (source.site().equals(SiteShare.LOCAL)) {
-            return new ServiceCatalog(client, original, options.selfPreservation(), catalog -> SiteOverlay.NONE);
+            return new ServiceCatalog(
+                    client, original, options.selfPreservation(), options.fileDelay(), catalog -> SiteOverlay.NONE);
         }
         SiteKeys site = new SiteKeys(source.site());
         return new ServiceCatalog(
                 client,
                 original.copyOf(site, ""),
                 options.selfPreservation(),
+                options.fileDelay(),
                 catalog -> new ImportedSite(catalog, site, source.keys().rootPrefix()));
     }
 
@@ -218,8 +269,14 @@ public final class ServiceCatalog implements AutoCloseable {
      *
      * @param file the catalog starts with its contents and keeps it up to date, so that an application can start
      *     while the registry is unavailable
+     * @param fileDelay how long the registry may take to respond before the possibly outdated file is used
      */
-    public record Options(SelfPreservationOptions selfPreservation, Optional<Path> file, CatalogBudget budget) {
+    public record Options(
+            SelfPreservationOptions selfPreservation, Optional<Path> file, CatalogBudget budget, Duration fileDelay) {
+        public Options(SelfPreservationOptions selfPreservation, Optional<Path> file, CatalogBudget budget) {
+            this(selfPreservation, file, budget, Duration.ZERO);
+        }
+
         /** Returns options without a file, and with the default limit for each service. */
         public static Options of(SelfPreservationOptions selfPreservation) {
             return new Options(
@@ -368,7 +425,11 @@ public final class ServiceCatalog implements AutoCloseable {
             }
         }
         applied = update.after();
-        evaluate(affected);
+        if (revealed.isDone()) {
+            evaluate(affected);
+        } else {
+            concealed.addAll(affected);
+        }
     }
 
     @GuardedBy("this")
@@ -401,7 +462,7 @@ public final class ServiceCatalog implements AutoCloseable {
     private void updateInstance(ParsedKey key, Optional<ServiceInstance> instance, SelfPreservation preservation) {
         if (instance.isPresent()) {
             preservation.put(instance.get(), System.nanoTime());
-        } else if (acceptsLosses || truncated.contains(key.service())) {
+        } else if (acceptsLosses || wasReplaced(key.service()) || truncated.contains(key.service())) {
             // The cache does not report further changes of a record that it has left out, so a copy would become stale.
             preservation.discard(key.id());
         } else {

@@ -117,6 +117,11 @@ public final class ServiceView implements AutoCloseable {
      * registry is unreachable, that takes a few seconds, but no longer than the timeout.
      */
     public CompletableFuture<ServiceSnapshot> whenAvailable(Duration timeout) {
+        if (!catalog.isRevealed()) {
+            long deadline = System.nanoTime() + timeout.toNanos();
+            return catalog.revealWithin(timeout.dividedBy(2))
+                    .thenCompose(done -> whenAvailable(Duration.ofNanos(Math.max(1, deadline - System.nanoTime()))));
+        }
         if (!snapshot().available().isEmpty()) {
             return CompletableFuture.completedFuture(snapshot());
         }
@@ -160,7 +165,7 @@ public final class ServiceView implements AutoCloseable {
 
     private DiscoveryException withSites(DiscoveryException cause) {
         String others = catalog.sitesRejection()
-                .map(reason -> " (cannot read other sites: " + reason + "; see pharos services grant --sites)")
+                .map(reason -> " (cannot read other sites: " + reason + "; see pharos apps add --sites)")
                 .orElseGet(() -> sites().stream()
                         .filter(site -> !site.site().equals(SiteShare.LOCAL))
                         .map(site -> " (" + site.describe(Instant.now()) + ")")
@@ -254,6 +259,9 @@ public final class ServiceView implements AutoCloseable {
      *     which takes up to one more second to determine
      */
     public PickedInstance awaitPick(Duration timeout) throws InterruptedException {
+        if (!catalog.isRevealed()) {
+            detach(catalog.revealWithin(timeout.dividedBy(2)));
+        }
         CompletableFuture<Void> available = new CompletableFuture<>();
         Subscription subscription = addListener((before, after) -> {
             if (after.available().stream().anyMatch(options.filter())) {

@@ -15,15 +15,16 @@ import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.formats.internal.ConsumerAck;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.recipes.session.PersistentKey;
 import dev.pharos.recipes.session.SessionListener;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.ExponentialBackoff;
-import dev.pharos.wire.proto.pharospb.FollowRequest;
-import dev.pharos.wire.proto.pharospb.FollowResponse;
-import dev.pharos.wire.proto.pharospb.FollowersGrpc;
+import dev.pharos.wire.proto.pharospb.AcknowledgeRequest;
+import dev.pharos.wire.proto.pharospb.AcknowledgeResponse;
+import dev.pharos.wire.proto.pharospb.ConsumersGrpc;
 import dev.pharos.wire.proto.pharospb.Position;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
@@ -47,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  * Reports to the registry which revision of each service this process has seen, so that draining instances learn when
  * no consumer calls them any more, and operators see where self-preservation keeps instances.
  *
- * <p>The reporter sends the revisions to its member, which writes one acknowledgement for all its followers
- * ({@code pharospb.Followers}). If the member rejects that RPC, as etcd and the agent do, the reporter writes its own
+ * <p>The reporter sends the revisions to its member, which writes one acknowledgement for all its consumers
+ * ({@code pharospb.Consumers}). If the member rejects that RPC, as etcd and the agent do, the reporter writes its own
  * key for each service.
  *
  * <p>Thread-safe. The fields belong to the client's event loop.
@@ -56,12 +57,12 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerAckReporter implements AutoCloseable {
     private static final Duration OWN_TTL = Duration.ofSeconds(10);
 
-    /** A dead follower delays drains for its TTL, so a longer lease isn't shared. */
+    /** A dead consumer delays drains for its TTL, so a longer lease isn't shared. */
     private static final Duration MAX_TTL = Duration.ofSeconds(30);
 
     /**
      * An acknowledgement waits this long, so that it does not compete with the same event on its way to the other
-     * followers. Until they have it, they still call the instance.
+     * consumers. Until they have it, they still call the instance.
      */
     private static final long DELAY_MILLIS = 20;
 
@@ -110,6 +111,11 @@ public final class ConsumerAckReporter implements AutoCloseable {
         this.channel = client.rpc().channel();
         this.sessions = sessions;
         this.writesKeys = !channel.mayUseExtensions();
+    }
+
+    /** Returns the prefix under which this client's application acknowledges a service. */
+    public String prefixOf(DiscoveryKeys registry, String service) {
+        return ApplicationKeys.of(client.application(), client.user()).ackPrefix(registry, service);
     }
 
     /** Starts to follow a service, and acknowledges this state of it. */
@@ -293,17 +299,17 @@ public final class ConsumerAckReporter implements AutoCloseable {
     }
 
     /** One stream, with at most one request in flight. */
-    private final class AckStream implements StreamListener<FollowResponse> {
-        private final RequestStream<FollowRequest> requests =
-                channel.open(FollowersGrpc.getFollowMethod(), this, LeaderRequirement.REQUIRED);
+    private final class AckStream implements StreamListener<AcknowledgeResponse> {
+        private final RequestStream<AcknowledgeRequest> requests =
+                channel.open(ConsumersGrpc.getAcknowledgeMethod(), this, LeaderRequirement.REQUIRED);
 
         private long sentLease;
         private boolean isAwaiting;
 
         void sendUnsent() {
             if (!isAwaiting && (!unsent.isEmpty() || sentLease != lease)) {
-                FollowRequest.Builder request =
-                        FollowRequest.newBuilder().setFollower(id).setLease(lease);
+                AcknowledgeRequest.Builder request =
+                        AcknowledgeRequest.newBuilder().setConsumer(id).setLease(lease);
                 int bytes = 0;
                 for (Iterator<String> next = unsent.iterator(); next.hasNext() && bytes < BATCH_BYTES; next.remove()) {
                     Position position = positionOf(next.next()).build();
@@ -325,11 +331,11 @@ public final class ConsumerAckReporter implements AutoCloseable {
             ConsumerAck ack = acks.get(prefix);
             return ack == null
                     ? position.setLeft(true)
-                    : position.setRevision(ack.revision()).setHolding(ack.holding() > 0);
+                    : position.setRevision(ack.revision()).setPreserving(ack.preserving() > 0);
         }
 
         @Override
-        public void onMessage(FollowResponse accepted) {
+        public void onMessage(AcknowledgeResponse accepted) {
             execute(() -> {
                 isAwaiting = false;
                 backoff.reset();
@@ -388,7 +394,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
             if (stream == null) {
                 closed.complete(null);
             } else {
-                RequestStream<FollowRequest> requests = stream.requests;
+                RequestStream<AcknowledgeRequest> requests = stream.requests;
                 detach(closed.thenRun(requests::close));
                 requests.halfClose();
             }

@@ -11,10 +11,13 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.model.DiscoveryException.Reason;
+import dev.pharos.formats.internal.ApplicationRole;
+import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.wire.internal.CompletionCause;
-import dev.pharos.wire.proto.pharospb.FollowersGrpc;
+import dev.pharos.wire.proto.pharospb.ConsumersGrpc;
 import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
 import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Set;
@@ -36,6 +39,14 @@ public final class RegistryAccess {
         this.client = client;
     }
 
+    /**
+     * Returns where the search for similar service names begins. An application works without that search, so its first
+     * key differs from that of a catalog, and a health check can ignore its denial.
+     */
+    public static String startOfNameSearch(DiscoveryKeys keys) {
+        return keys.rootPrefix() + '\0';
+    }
+
     /** Checks whether the keys with this prefix can be read. Completes with the number of keys. */
     public CompletableFuture<Long> checkRead(String prefix, Duration timeout) {
         return client.kv()
@@ -44,13 +55,11 @@ public final class RegistryAccess {
                 .get(Get.prefix(prefix).countOnly())
                 .thenApply(found -> found.count())
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        toDiscoveryException(failure, "read the prefix " + prefix, "--prefix ROLE read " + prefix)));
+                        toDiscoveryException(failure, "read the prefix " + prefix, prefix, false)));
     }
 
     /** Checks whether this key can be written. Nothing is written: the condition of the transaction never holds. */
     public CompletableFuture<Void> checkWrite(String key, Duration timeout) {
-        // The ids of instances change, so the advice is for all of them.
-        String permission = "ROLE readwrite " + key.replaceFirst("(.*/instances/).+", "$1 --prefix");
         Txn neverApplied = Txn.when(Compare.exists(key), Compare.absent(key)).then(Put.of(key, ""));
         return client.kv()
                 .async()
@@ -58,7 +67,7 @@ public final class RegistryAccess {
                 .commit(neverApplied)
                 .<Void>thenApply(result -> null)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        toDiscoveryException(failure, "read and write the key " + key, permission)));
+                        toDiscoveryException(failure, "read and write the key " + key, key, true)));
     }
 
     /** Completes with false if the members report that no client watches a range with this key. Never fails. */
@@ -70,21 +79,27 @@ public final class RegistryAccess {
         IsWatchedRequest request = IsWatchedRequest.newBuilder()
                 .setKey(client.namespace().addPrefix(Bytes.fromUtf8(key)).toByteString())
                 .build();
-        return channel.call(RpcRequest.idempotent(FollowersGrpc.getIsWatchedMethod(), request, timeout))
+        return channel.call(RpcRequest.idempotent(ConsumersGrpc.getIsWatchedMethod(), request, timeout))
                 .handle((response, failure) -> failure != null || response.getWatched());
     }
 
-    /** @param permission the arguments of {@code etcdctl role grant-permission} */
-    private DiscoveryException toDiscoveryException(Throwable failure, String action, String permission) {
+    private DiscoveryException toDiscoveryException(Throwable failure, String action, String key, boolean writes) {
         Throwable cause = CompletionCause.of(failure);
         Status.Code code = cause instanceof CallFailedException call ? call.code() : Status.Code.UNKNOWN;
         if (code == Status.Code.PERMISSION_DENIED) {
+            // The IDs of instances change, so the advice is for all of them.
+            String remedy = client.application()
+                    .map(name -> ApplicationRole.remedy(name, KeyRange.single(Bytes.fromUtf8(key)), writes))
+                    .orElse("to grant the permission, run: etcdctl role grant-permission "
+                            + (writes
+                                    ? "ROLE" + " readwrite " + key.replaceFirst("(.*/instances/).+", "$1 --prefix")
+                                    : "--prefix ROLE read " + key));
             String user = client.user().map(name -> "the user " + name).orElse("the user of this client");
             return failure(
                     Reason.PERMISSION_DENIED,
                     "denies " + user + " permission to " + action,
                     cause,
-                    "; to grant the permission, run: etcdctl role grant-permission " + permission);
+                    String.valueOf(cause.getMessage()).contains("pharos apps add ") ? "" : "; " + remedy);
         }
         if (code == Status.Code.RESOURCE_EXHAUSTED) {
             return failure(Reason.REGISTRY_UNREACHABLE, "has reached a quota or limit and cannot " + action, cause, "");

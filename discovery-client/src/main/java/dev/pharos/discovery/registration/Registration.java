@@ -2,16 +2,19 @@ package dev.pharos.discovery.registration;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
+import dev.pharos.client.internal.watch.SelectiveListener;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchBatch;
-import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
@@ -98,6 +101,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     private final String label;
     private final String keyName;
     private final SharedSessions.Use sessionUse;
+    private final CompletableFuture<Void> deregistered = new CompletableFuture<>();
     private final Session session;
     private final Subscription sessionSubscription;
     private final PersistentKey key;
@@ -461,15 +465,29 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             closed = true;
             leaseSubscription.close();
         }
-        monitor.ifPresent(HealthMonitor::close);
-        notifyListeners();
-        // Consumers may preserve an instance after its lease has expired, so any earlier write counts.
-        if (key.mayHaveBeenWritten()) {
-            drain(mode);
+        try {
+            monitor.ifPresent(HealthMonitor::close);
+            notifyListeners();
+            // Consumers may preserve an instance after its lease has expired, so any earlier write counts.
+            if (key.mayHaveBeenWritten()) {
+                drain(mode);
+            }
+            sessionSubscription.close();
+            key.close();
+            sessionUse.end(key.closeAsync());
+        } finally {
+            deregistered.complete(null);
         }
-        sessionSubscription.close();
-        key.close();
-        sessionUse.end(key.closeAsync());
+    }
+
+    /**
+     * Completes when the first call of {@code close} has returned.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<Void> whenClosed() {
+        return deregistered.copy();
     }
 
     /**
@@ -623,14 +641,18 @@ public final class Registration implements HealthPublisher, AutoCloseable {
      * Watches the acknowledgements of a service's consumers until all have processed a revision. Called by one thread
      * at a time.
      */
-    private final class ConsumerAckWaiter implements WatchListener {
+    private final class ConsumerAckWaiter implements WatchListener, SelectiveListener {
+        /** Other applications write these keys, so only the hashes of a limited number of them are kept. */
+        private static final int MAX_CONSUMERS = 100_000;
+
         private final long revision;
         private final DrainMode mode;
-        private final Map<Bytes, Long> acknowledged = new HashMap<>();
+        private final Map<HashCode, Long> acknowledged = new HashMap<>();
         private final CompletableFuture<Void> delay = new CompletableFuture<Void>()
                 .completeOnTimeout(null, options.drainDelay().toNanos(), TimeUnit.NANOSECONDS);
         private final CompletableFuture<Void> done = new CompletableFuture<>();
         private volatile boolean isAwaitingAck = true;
+        private volatile boolean isOverflowing;
 
         ConsumerAckWaiter(long revision, DrainMode mode) {
             this.revision = revision;
@@ -670,20 +692,34 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         }
 
         @Override
-        public void onEvents(WatchBatch batch) {
-            if (batch.origin() == Origin.SNAPSHOT) {
-                acknowledged.clear();
+        public void onLoadStarted() {
+            acknowledged.clear();
+        }
+
+        @Override
+        public void onLoaded(KeyValue pair) {
+            if (!DiscoveryKeys.isFenceKey(pair.key()) && !isOverflowing) {
+                acknowledged.put(
+                        hashOf(pair.key()),
+                        ConsumerAck.parse(pair.value().toUtf8()).revision());
+                isOverflowing = acknowledged.size() > MAX_CONSUMERS;
             }
+        }
+
+        private static HashCode hashOf(Bytes key) {
+            return Hashing.sha256().hashBytes(key.toByteArray());
+        }
+
+        @Override
+        public void onEvents(WatchBatch batch) {
             for (WatchEvent event : batch.events()) {
-                if (event.isPut() && !DiscoveryKeys.isFenceKey(ackPrefix, event.key())) {
-                    acknowledged.put(
-                            event.key(),
-                            ConsumerAck.parse(event.keyValue().value().toUtf8()).revision());
+                if (event.isPut()) {
+                    onLoaded(event.keyValue());
                 } else {
-                    acknowledged.remove(event.key());
+                    acknowledged.remove(hashOf(event.key()));
                 }
             }
-            isAwaitingAck = acknowledged.values().stream().anyMatch(acked -> acked < revision);
+            isAwaitingAck = isOverflowing || acknowledged.values().stream().anyMatch(acked -> acked < revision);
             if (acknowledged.isEmpty() && mode == DrainMode.WAIT_FOR_UNKNOWN_CONSUMERS) {
                 // There may be consumers that only read.
                 detach(access.isWatched(keyName, options.drainDelay())

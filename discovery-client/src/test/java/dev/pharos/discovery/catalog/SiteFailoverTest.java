@@ -168,8 +168,8 @@ final class SiteFailoverTest {
         assertThat(view.snapshot().withoutFailover().preserved()).hasSize(3);
         assertThat(view.snapshot().instances()).extracting(ServiceInstance::id).containsExactly("a1@a");
         // Callers with a filter can still use the lost instances, so a drain must wait for this consumer.
-        Await.until(() -> client.kv().get(Get.prefix("discovery.followers/orders/")).keyValues().stream()
-                .anyMatch(ack -> ack.value().toUtf8().endsWith("holding")));
+        Await.until(() -> client.kv().get(Get.prefix("discovery.consumers/orders/")).keyValues().stream()
+                .anyMatch(ack -> ack.value().toUtf8().endsWith("preserving")));
 
         Subscription unused =
                 view.addListener((before, after) -> local.add(percents(after).get(0)));

@@ -12,6 +12,7 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.SecuredRegistry;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.recipes.atomic.DistributedAtomicLong;
@@ -34,7 +35,7 @@ import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.testservers.AdversarialProxy;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
-import dev.pharos.wire.value.KeyRange;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs every recipe in two sessions behind an {@link AdversarialProxy}. Each test checks its recipe's guarantee. Then,
@@ -63,6 +65,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("core")
 @Tag("campaign")
 final class LateRequestsTest {
+    private static final String OWN = "apps/orders/";
     private static final Duration TTL = Duration.ofMinutes(10);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int SESSIONS = 2;
@@ -79,12 +82,13 @@ final class LateRequestsTest {
     /** The permits that are in use, by the account of their holders. */
     private final AtomicInteger used = new AtomicInteger();
 
-    LateRequestsTest(TestServer server) {
-        direct = resources.push(Client.connect(server.endpoint()));
-        direct.kv().delete(Delete.range(KeyRange.all()));
+    LateRequestsTest(TestServer server, @TempDir Path directory) {
+        SecuredRegistry registry = resources.push(new SecuredRegistry(server.endpoint(), directory, "orders"));
+        direct = registry.operator();
+        direct.kv().commit(Txn.of(Delete.prefix(OWN), Delete.prefix("discovery/")));
         network = resources.push(AdversarialProxy.forServer(server.endpoint(), server.kind()));
         for (int number = 0; number < SESSIONS; number++) {
-            Client client = resources.push(Client.builder()
+            Client client = resources.push(registry.builder()
                     .endpoints(List.of(network.endpoint()))
                     .multiplexing(number == 0)
                     .build());
@@ -188,8 +192,8 @@ final class LateRequestsTest {
 
     @Test
     void locks() throws Exception {
-        runRounds((session, random) -> hold(DistributedLock.of(session, "locks/a"), 1, 1, random));
-        assertNoContenderRemains("locks/");
+        runRounds((session, random) -> hold(DistributedLock.of(session, OWN + "locks/a"), 1, 1, random));
+        assertNoContenderRemains(OWN + "locks/");
     }
 
     @Test
@@ -198,31 +202,31 @@ final class LateRequestsTest {
         for (int count = 0; count < 3; count++) {
             network.holdNextWrite();
         }
-        assertThatThrownBy(DistributedLock.of(sessions.get(1), "locks/a")::tryAcquire)
+        assertThatThrownBy(DistributedLock.of(sessions.get(1), OWN + "locks/a")::tryAcquire)
                 .isInstanceOf(CallFailedException.class);
-        assertNoContenderRemains("locks/");
+        assertNoContenderRemains(OWN + "locks/");
     }
 
     @Test
     void read_write_locks() throws Exception {
         runRounds((session, random) -> {
-            DistributedReadWriteLock lock = DistributedReadWriteLock.of(session, "locks/a");
+            DistributedReadWriteLock lock = DistributedReadWriteLock.of(session, OWN + "locks/a");
             if (random.nextBoolean()) {
                 hold(lock.readLock(), 1, SESSIONS, random);
             } else {
                 hold(lock.writeLock(), SESSIONS, SESSIONS, random);
             }
         });
-        assertNoContenderRemains("locks/");
+        assertNoContenderRemains(OWN + "locks/");
     }
 
     @Test
     void semaphores() throws Exception {
         runRounds((session, random) -> {
             int permits = 1 + random.nextInt(2);
-            hold(DistributedSemaphore.of(session, "printers", 2).asLock(permits), permits, 2, random);
+            hold(DistributedSemaphore.of(session, OWN + "printers", 2).asLock(permits), permits, 2, random);
         });
-        assertNoContenderRemains("printers/claims/", "printers/queue/");
+        assertNoContenderRemains(OWN + "printers/claims/", OWN + "printers/queue/");
     }
 
     @Test
@@ -230,19 +234,19 @@ final class LateRequestsTest {
         AtomicLong lastTerm = new AtomicLong();
         runRounds((session, random) -> {
             try (Leadership leadership =
-                    Election.of(session, "leader").campaign("", PATIENCE).orElseThrow()) {
+                    Election.of(session, OWN + "leader").campaign("", PATIENCE).orElseThrow()) {
                 assertThat(used.incrementAndGet()).isOne();
                 assertThat(lastTerm.getAndSet(leadership.term())).isLessThan(leadership.term());
                 used.decrementAndGet();
             }
         });
-        assertNothingComesBack("leader/");
+        assertNothingComesBack(OWN + "leader/");
     }
 
     @Test
     void barriers() throws Exception {
         runRounds((session, random) -> {
-            DistributedBarrier barrier = DistributedBarrier.of(session.client(), "barriers/" + random.nextLong());
+            DistributedBarrier barrier = DistributedBarrier.of(session.client(), OWN + "barriers/" + random.nextLong());
             if (random.nextBoolean()) {
                 barrier.setBarrier(session);
             } else {
@@ -250,17 +254,17 @@ final class LateRequestsTest {
             }
             barrier.removeBarrier();
         });
-        assertNothingComesBack("barriers/");
+        assertNothingComesBack(OWN + "barriers/");
     }
 
     @Test
     void double_barriers() throws Exception {
         runRounds((session, random) -> {
-            DistributedDoubleBarrier step = DistributedDoubleBarrier.of(session, "step", SESSIONS);
+            DistributedDoubleBarrier step = DistributedDoubleBarrier.of(session, OWN + "step", SESSIONS);
             assertThat(step.enter(PATIENCE)).isTrue();
             assertThat(step.leave(PATIENCE)).isTrue();
         });
-        assertNothingComesBack("step/waiters/", "step/ready");
+        assertNothingComesBack(OWN + "step/waiters/", OWN + "step/ready");
     }
 
     @Test
@@ -268,34 +272,34 @@ final class LateRequestsTest {
         AtomicInteger added = new AtomicInteger();
         Set<String> done = ConcurrentHashMap.newKeySet();
         runRounds((session, random) -> {
-            try (WorkQueue queue = WorkQueue.of(session, "mail")) {
+            try (WorkQueue queue = WorkQueue.of(session, OWN + "mail")) {
                 queue.add("item " + added.incrementAndGet());
                 ClaimedItem item = queue.poll(PATIENCE).orElseThrow();
                 String value = item.value().toUtf8();
-                assertThat(item.ack(Txn.of(Put.of("done/" + value, "")))).isTrue();
+                assertThat(item.ack(Txn.of(Put.of(OWN + "done/" + value, "")))).isTrue();
                 assertThat(done.add(value)).as(value + " is delivered once").isTrue();
             }
         });
-        assertNothingComesBack("mail/i/", "mail/w/");
-        assertThat(read("done/")).hasSize(added.get()).allMatch(result -> result.version() == 1);
+        assertNothingComesBack(OWN + "mail/i/", OWN + "mail/w/");
+        assertThat(read(OWN + "done/")).hasSize(added.get()).allMatch(result -> result.version() == 1);
     }
 
     @Test
     void late_claims_take_no_item() throws InterruptedException {
         for (Session session : sessions) {
-            WorkQueue queue = resources.push(WorkQueue.of(session, "mail"));
+            WorkQueue queue = resources.push(WorkQueue.of(session, OWN + "mail"));
             queue.add("to anna");
             network.holdNextWrite();
             queue.poll(PATIENCE).orElseThrow().release();
             network.deliverAll();
-            assertThat(read("mail/c/")).isEmpty();
+            assertThat(read(OWN + "mail/c/")).isEmpty();
         }
     }
 
     @Test
     void topics_with_consumer_groups() throws Exception {
         runRounds((session, random) -> {
-            Topic topic = Topic.of(session.client(), "news");
+            Topic topic = Topic.of(session.client(), OWN + "news");
             long offset = topic.publish("message");
             CompletableFuture<Void> received = new CompletableFuture<>();
             String group = "of-" + sessions.indexOf(session);
@@ -303,8 +307,8 @@ final class LateRequestsTest {
             received.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             member.close();
         });
-        assertNothingComesBack("news/w/");
-        assertThat(read("news/m/")).hasSize(SESSIONS * ROUNDS);
+        assertNothingComesBack(OWN + "news/w/");
+        assertThat(read(OWN + "news/m/")).hasSize(SESSIONS * ROUNDS);
     }
 
     private static Subscription subscribe(
@@ -326,18 +330,18 @@ final class LateRequestsTest {
     void counters() throws Exception {
         runRounds((session, random) -> {
             DistributedAtomicLong counter =
-                    DistributedAtomicLong.of(session.client(), "counters/" + sessions.indexOf(session));
+                    DistributedAtomicLong.of(session.client(), OWN + "counters/" + sessions.indexOf(session));
             assertThat(counter.increment()).isEqualTo(1);
             assertThat(counter.increment()).isEqualTo(2);
             counter.reset();
         });
-        assertNothingComesBack("counters/");
+        assertNothingComesBack(OWN + "counters/");
     }
 
     @Test
     void persistent_keys() throws Exception {
         runRounds((session, random) -> {
-            String name = "alive/" + random.nextLong();
+            String name = OWN + "alive/" + random.nextLong();
             try (PersistentKey key = PersistentKey.start(session, name, "first")) {
                 key.update("second");
                 if (random.nextBoolean()) {
@@ -347,7 +351,7 @@ final class LateRequestsTest {
                 }
             }
         });
-        assertNothingComesBack("alive/");
+        assertNothingComesBack(OWN + "alive/");
     }
 
     @Test

@@ -251,7 +251,7 @@ final class OutagesTest {
     }
 
     @Test
-    void a_program_that_starts_without_the_registry_uses_its_cache() throws IOException {
+    void a_program_that_starts_without_the_registry_uses_its_cache() throws IOException, InterruptedException {
         Path cacheDirectory = Files.createDirectory(folder.resolve("copies"));
         DiscoveryOptions options = DiscoveryOptions.defaults().withCacheDirectory(cacheDirectory);
         Registration a = register(discovery, "a");
@@ -267,6 +267,8 @@ final class OutagesTest {
             assertThat(view.pick()).isPresent();
             Registration pending = register(later, "b");
             assertThat(pending.state()).isEqualTo(RegistrationState.PENDING);
+            // Otherwise, closing the registrations would wait for their timeouts.
+            cluster.member(0).start();
         }
         assertThat(a.instance().id()).isEqualTo("a");
     }

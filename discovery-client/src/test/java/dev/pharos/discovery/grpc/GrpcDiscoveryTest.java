@@ -8,6 +8,7 @@ import dev.pharos.client.kv.Delete;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.LoadGenerator;
+import dev.pharos.discovery.SecuredRegistry;
 import dev.pharos.discovery.etcdnaming.EtcdNamingClient;
 import dev.pharos.discovery.etcdnaming.EtcdNamingRegistration;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
@@ -15,6 +16,7 @@ import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
 import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.SiteKeys;
@@ -58,9 +60,10 @@ final class GrpcDiscoveryTest {
     private final ResourceStack resources = new ResourceStack();
 
     private final String service = "orders-" + UUID.randomUUID();
-    private final Client client = resources.push(Client.connect(cluster.endpoint()));
+    private final SecuredRegistry registry = resources.push(new SecuredRegistry(cluster.endpoint(), folder, service));
+    private final Client operator = registry.operator();
     private final DiscoveryClient discovery = resources.push(DiscoveryClient.of(
-            client,
+            registry.connect(),
             DiscoveryOptions.defaults()
                     .withLoadBalancer(LoadBalancerOptions.defaults()
                             .withSlowStart(Duration.ZERO)
@@ -69,9 +72,12 @@ final class GrpcDiscoveryTest {
     @AutoClose
     private static LocalCluster cluster;
 
+    @TempDir
+    private static Path folder;
+
     @BeforeAll
     static void startCluster(@TempDir Path directory) throws InterruptedException {
-        cluster = LocalCluster.start(directory);
+        cluster = LocalCluster.start(directory, "--bcrypt-cost=4");
     }
 
     private TestGrpcServer serve(String name) throws IOException {
@@ -111,18 +117,19 @@ final class GrpcDiscoveryTest {
 
     /** Writes the keys of a link to the site "far", which has one instance. */
     private SiteKeys linkFarSite() throws IOException {
+        registry.grant(Grant.SITES, "far");
         SiteKeys site = new SiteKeys("far");
         var confirmed = Optional.of(new SiteLink.Confirmation(Instant.now(), 7, Duration.ZERO));
-        client.kv()
+        operator.kv()
                 .put(
                         "sites/far/discovery/" + service + "/instances/x",
                         "{host:'127.0.0.1',ports:{grpc:" + serve("far").port() + "}}");
-        client.kv().put(site.usableKey("discovery/"), "");
-        client.kv()
+        operator.kv().put(site.usableKey("discovery/"), "");
+        operator.kv()
                 .put(
                         site.reportKey("discovery/"),
                         new SiteLink.Report("box", "", Duration.ofMinutes(1), confirmed, "", "").encode());
-        resources.push(() -> client.kv().delete(Delete.prefix(SiteKeys.LINKS)));
+        resources.push(() -> operator.kv().delete(Delete.prefix(SiteKeys.LINKS)));
         return site;
     }
 
@@ -133,7 +140,7 @@ final class GrpcDiscoveryTest {
         assertThat(TestGrpcServer.ask(channel)).isEqualTo("far");
         assertThat(channel.authority()).isEqualTo(service);
 
-        client.kv().delete(site.usableKey("discovery/"));
+        operator.kv().delete(site.usableKey("discovery/"));
 
         assertThatThrownBy(() -> awaitAnswerFrom("nobody", channel)).hasMessageContaining("UNAVAILABLE");
     }
@@ -200,8 +207,8 @@ final class GrpcDiscoveryTest {
 
     @Test
     void filtered_calls_continue_during_a_failover_while_the_name_resolver_is_busy() throws Exception {
-        client.kv().put(linkFarSite().freshKey("discovery/"), "");
-        client.kv()
+        operator.kv().put(linkFarSite().freshKey("discovery/"), "");
+        operator.kv()
                 .put(
                         "discovery/" + service + "/instances/own",
                         "{host:'127.0.0.1',ports:{admin:" + serve("own").port() + "}}");
@@ -214,7 +221,7 @@ final class GrpcDiscoveryTest {
         resources.push(() -> slowLookup.complete(null));
         lookups.execute(slowLookup::join);
 
-        client.kv().put("discovery/" + service + "/settings", "{home:'far','return-time':'0s'}");
+        operator.kv().put("discovery/" + service + "/settings", "{home:'far','return-time':'0s'}");
         Await.until(() ->
                 discovery.service(service).snapshot().find("own").orElseThrow().weight() == 0);
 
@@ -342,6 +349,7 @@ final class GrpcDiscoveryTest {
 
     @Test
     void services_of_go_programs_can_be_called() throws Exception {
+        registry.grant(Grant.KEYS, service + "/");
         TestGrpcServer server = serve("go");
         EtcdNamingClient naming = discovery.etcdNaming();
         try (EtcdNamingRegistration otherRegistration =

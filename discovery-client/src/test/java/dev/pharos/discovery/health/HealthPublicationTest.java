@@ -6,6 +6,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.SecuredRegistry;
 import dev.pharos.discovery.health.probe.ProbeResult;
 import dev.pharos.discovery.health.probe.SelfReportProbe;
 import dev.pharos.discovery.registration.Registration;
@@ -57,8 +58,9 @@ final class HealthPublicationTest {
                     return ProbeResult.passing("look " + runs.getCount());
                 })
                 .withInterval(Duration.ofMillis(1));
-        try (LocalCluster cluster = LocalCluster.start(folder);
-                Client client = Client.connect(cluster.endpoint());
+        try (LocalCluster cluster = LocalCluster.start(folder.resolve("data"), "--bcrypt-cost=4");
+                SecuredRegistry registry = new SecuredRegistry(cluster.endpoint(), folder, "orders");
+                Client client = registry.builder().build();
                 DiscoveryClient discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
                 HealthMonitor health = HealthMonitor.start(HealthCheck.reported("queue", report), busy)) {
             health.ready().join();
@@ -82,8 +84,9 @@ final class HealthPublicationTest {
     @Test
     void an_instance_with_checks_is_visible_at_once_and_gets_calls_when_they_pass() throws InterruptedException {
         SelfReportProbe report = SelfReportProbe.withoutTtl();
-        try (LocalCluster cluster = LocalCluster.start(folder);
-                Client client = Client.connect(cluster.endpoint());
+        try (LocalCluster cluster = LocalCluster.start(folder.resolve("data"), "--bcrypt-cost=4");
+                SecuredRegistry registry = new SecuredRegistry(cluster.endpoint(), folder, "orders");
+                Client client = registry.builder().build();
                 DiscoveryClient discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
                 Registration registration =
                         discovery.register(REQUEST.withChecks(HealthCheck.reported("cache", report)))) {

@@ -3,10 +3,10 @@ package dev.pharos.discovery.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.client.Client;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.LoadGenerator;
+import dev.pharos.discovery.SecuredRegistry;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
 import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
 import dev.pharos.discovery.model.InstanceFilters;
@@ -40,9 +40,9 @@ final class DiscoveryHttpClientTest {
     private final ResourceStack resources = new ResourceStack();
 
     private final String service = "orders-" + UUID.randomUUID();
-    private final Client client = resources.push(Client.connect(cluster.endpoint()));
+    private final SecuredRegistry registry = resources.push(new SecuredRegistry(cluster.endpoint(), folder, service));
     private final DiscoveryClient discovery = resources.push(DiscoveryClient.of(
-            client,
+            registry.connect(),
             DiscoveryOptions.defaults()
                     .withLoadBalancer(LoadBalancerOptions.defaults()
                             .withSlowStart(Duration.ZERO)
@@ -52,9 +52,12 @@ final class DiscoveryHttpClientTest {
     @AutoClose
     private static LocalCluster cluster;
 
+    @TempDir
+    private static Path folder;
+
     @BeforeAll
     static void startCluster(@TempDir Path directory) throws InterruptedException {
-        cluster = LocalCluster.start(directory);
+        cluster = LocalCluster.start(directory, "--bcrypt-cost=4");
     }
 
     private TestHttpServer serve(String name) throws IOException {

@@ -98,9 +98,9 @@ final class DiscoveryMetricsTest {
             assertThat(discovery.health().isFresh(LIMIT)).isTrue();
             assertThat(discovery.health().problems(LIMIT)).isEmpty();
             CompletableFuture<Void> acknowledged = new CompletableFuture<>();
-            Watcher watcher = client.watch(WatchOptions.prefix("discovery.followers/lost/"), batch -> {
+            Watcher watcher = client.watch(WatchOptions.prefix("discovery.consumers/lost/"), batch -> {
                 if (ConsumerAck.parse(batch.events().get(0).keyValue().value().toUtf8())
-                                .holding()
+                                .preserving()
                         > 0) {
                     acknowledged.complete(null);
                 }

@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import dev.pharos.benchmarks.load.LoadException;
 import dev.pharos.benchmarks.load.MinimalGrpcClient;
+import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.InstanceStatus;
@@ -28,12 +29,12 @@ import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
+import dev.pharos.wire.proto.pharospb.AcknowledgeRequest;
 import dev.pharos.wire.proto.pharospb.Answer;
 import dev.pharos.wire.proto.pharospb.AnswerBatch;
 import dev.pharos.wire.proto.pharospb.CallBatch;
 import dev.pharos.wire.proto.pharospb.CallsGrpc;
-import dev.pharos.wire.proto.pharospb.FollowRequest;
-import dev.pharos.wire.proto.pharospb.FollowersGrpc;
+import dev.pharos.wire.proto.pharospb.ConsumersGrpc;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import io.grpc.MethodDescriptor;
@@ -115,9 +116,10 @@ final class Program {
             instances.add(new Instance(key.toByteString(), instance));
             watches.add(new Watch(KeyRange.single(key), null));
         }
+        ApplicationKeys application = new ApplicationKeys(ApplicationKeys.DEFAULT_NAME);
         followed.forEach(service -> watches.add(new Watch(
                 KeyRange.prefix(Bytes.fromUtf8(keys.servicePrefix(service))),
-                ByteString.copyFromUtf8(keys.consumerAckPrefix(service)))));
+                ByteString.copyFromUtf8(application.ackPrefix(keys, service)))));
     }
 
     void start() {
@@ -409,15 +411,15 @@ final class Program {
         private void report() {
             hasUnreported = isReporting || lease == 0;
             if (!hasUnreported) {
-                FollowRequest.Builder request =
-                        FollowRequest.newBuilder().setFollower(id).setLease(lease);
+                AcknowledgeRequest.Builder request =
+                        AcknowledgeRequest.newBuilder().setConsumer(id).setLease(lease);
                 watches.stream()
                         .filter(watch -> watch.ackPrefix != null)
                         .forEach(watch -> request.addPositionsBuilder()
                                 .setPrefix(watch.ackPrefix)
                                 .setRevision(watch.acknowledged));
                 isReporting = true;
-                send(FollowersGrpc.getFollowMethod(), NEEDS_LEADER, request, accepted -> {
+                send(ConsumersGrpc.getAcknowledgeMethod(), NEEDS_LEADER, request, accepted -> {
                     isReporting = false;
                     if (hasUnreported) {
                         report();

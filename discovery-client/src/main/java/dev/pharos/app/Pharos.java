@@ -1,0 +1,288 @@
+package dev.pharos.app;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pharos.client.Client;
+import dev.pharos.client.ClientBuilder;
+import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.internal.Futures;
+import dev.pharos.client.internal.channel.ClusterChannel.KeyAccess;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.internal.OwnPermissions;
+import dev.pharos.discovery.internal.RegistryAccess;
+import dev.pharos.formats.internal.ApplicationKeys;
+import dev.pharos.formats.internal.ApplicationRole;
+import dev.pharos.recipes.config.ConfigOptions;
+import dev.pharos.recipes.config.ConfigValues;
+import dev.pharos.recipes.config.SharedConfig;
+import dev.pharos.recipes.internal.config.DiskCache;
+import dev.pharos.recipes.session.Session;
+import dev.pharos.wire.error.EtcdError;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entry point for an application. It provides service discovery, the recipes and the configuration, with names that
+ * are relative to the application.
+ *
+ * <pre>{@code
+ * try (Pharos pharos = Pharos.connect("orders")) {
+ *     pharos.discovery().register("orders", 8080, Duration.ofSeconds(10));
+ *     try (LockHandle handle = pharos.lock("report").acquire(Duration.ofSeconds(30))) {
+ *         handle.commit(Txn.of(Put.of(pharos.key("reports/today"), "all is well")));
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>This class is thread-safe. Create one instance, and close it when the application stops.
+ */
+public final class Pharos extends RecipeScope implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(Pharos.class.getName());
+    private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration DENIAL_RETENTION = Duration.ofHours(1);
+    private static final Duration WORKER_TIMEOUT = Duration.ofSeconds(30);
+
+    /** Enough for the first response in a cold JVM, and less than callers wait for their first lookup. */
+    private static final Duration CACHE_DELAY = Duration.ofSeconds(3);
+
+    private final String application;
+    private final PharosOptions options;
+    private final boolean ownsClient;
+    private final OnDemand<Session> session;
+    private final OnDemand<DiscoveryClient> discovery = new OnDemand<>(this::openDiscovery);
+    private final List<SharedConfig<?>> configs = new CopyOnWriteArrayList<>();
+
+    private Pharos(Client client, boolean ownsClient, String application, PharosOptions options) {
+        this(
+                client,
+                ownsClient,
+                application,
+                options,
+                new OnDemand<>(() -> Session.openRecovering(client, options.sessionTtl())));
+    }
+
+    private Pharos(
+            Client client, boolean ownsClient, String application, PharosOptions options, OnDemand<Session> session) {
+        super(new ApplicationKeys(application).prefix(), client, session);
+        this.ownsClient = ownsClient;
+        this.application = application;
+        this.options = options;
+        this.session = session;
+    }
+
+    /**
+     * Connects with the credentials file that {@code PHAROS_CREDENTIALS} names. Without that variable, it uses the
+     * variables of {@code etcdctl}, or else port 2379 of the local machine. This method does not wait for the cluster.
+     *
+     * @throws IllegalArgumentException if the file cannot be read, or belongs to another application
+     */
+    public static Pharos connect(String application) {
+        return connect(application, PharosOptions.defaults());
+    }
+
+    /** Like {@link #connect(String)}, with options. */
+    public static Pharos connect(String application, PharosOptions options) {
+        return connect(
+                application, ConnectionFlags.of(Map.of(), System.getenv()).builder(), options);
+    }
+
+    /** Connects as a builder specifies, for example to the server of a test. */
+    public static Pharos connect(String application, ClientBuilder connection, PharosOptions options) {
+        return new Pharos(connection.application(application).build(), true, application, options);
+    }
+
+    /** Uses an existing client, which stays open when the result is closed. */
+    public static Pharos of(String application, Client client, PharosOptions options) {
+        return new Pharos(client, false, application, options);
+    }
+
+    public String application() {
+        return application;
+    }
+
+    /** Returns the recipes that this application shares with all others that have {@code --shares NAME}. */
+    public RecipeScope shared(String name) {
+        return new RecipeScope(ApplicationKeys.sharedPrefix(name), client(), session);
+    }
+
+    /** Returns the client for service discovery. The names of services are the same in all applications. */
+    public DiscoveryClient discovery() {
+        return discovery.get();
+    }
+
+    private DiscoveryClient openDiscovery() {
+        DiscoveryOptions given = options.discovery();
+        if (given.cacheDirectory().isEmpty() && options.cacheDirectory().isPresent()) {
+            Path directory = DiskCache.pathOf(options.cacheDirectory().get(), client(), application, given.keys());
+            try {
+                given = given.withCacheDirectory(Files.createDirectories(directory), CACHE_DELAY);
+            } catch (IOException unwritable) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "Cannot cache services, which is needed to start during an outage; set"
+                                + " PHAROS_CACHE_DIR to a writable directory: {0}",
+                        unwritable.toString());
+            }
+        }
+        return DiscoveryClient.of(client(), given);
+    }
+
+    /**
+     * Reads the configuration of this application, and follows its changes. Call this method once, and keep the result.
+     *
+     * @see SharedConfig#open(Client, String, ConfigOptions, Function)
+     */
+    public <T> SharedConfig<T> config(Function<ConfigValues, T> binder) {
+        return config(ConfigOptions.defaults(), binder);
+    }
+
+    /** Like {@link #config(Function)}, for example with profiles. The cache directory is that of this object. */
+    public <T> SharedConfig<T> config(ConfigOptions given, Function<ConfigValues, T> binder) {
+        SharedConfig<T> config = SharedConfig.open(
+                client(),
+                application,
+                new ConfigOptions(
+                        given.prefix(), given.profiles(), options.cacheDirectory(), given.timeout(), given.health()),
+                binder);
+        configs.add(config);
+        return config;
+    }
+
+    /** Like {@link #health(Duration)}, with a timeout of five seconds. */
+    public PharosHealth health() {
+        return health(HEALTH_TIMEOUT);
+    }
+
+    /**
+     * Checks whether the cluster serves this application. A permission that was denied to any of its calls, also in the
+     * background, is reported until it is granted, or until it has not been needed for an hour.
+     *
+     * @param timeout how long to wait for each response of the cluster
+     */
+    public PharosHealth health(Duration timeout) {
+        List<String> problems = new ArrayList<>();
+        try {
+            probe(timeout);
+            problems.addAll(missingPermissions(timeout));
+            session.ifOpen()
+                    .flatMap(Session::requestFailure)
+                    .map(Throwable::getMessage)
+                    .ifPresent(problems::add);
+        } catch (CallFailedException failure) {
+            problems.add(String.valueOf(failure.getMessage()));
+        }
+        client().rpc().channel().credentialsProblem().ifPresent(problems::add);
+        configs.forEach(config -> config.problem().ifPresent(problems::add));
+        return new PharosHealth(problems);
+    }
+
+    /** A denial of this read is reported like any other. */
+    private void probe(Duration timeout) {
+        try {
+            client().kv().withTimeout(timeout).get(key(""));
+        } catch (CallFailedException failure) {
+            if (!failure.is(EtcdError.PERMISSION_DENIED)) {
+                throw failure;
+            }
+        }
+    }
+
+    private Collection<String> missingPermissions(Duration timeout) {
+        String optional = RegistryAccess.startOfNameSearch(options.discovery().keys());
+        List<KeyAccess> denied = client().rpc().channel().deniedWithin(DENIAL_RETENTION).stream()
+                .filter(access -> !access.keys().key().toUtf8().endsWith(optional))
+                .toList();
+        if (denied.isEmpty()) {
+            return List.of();
+        }
+        OwnPermissions granted = OwnPermissions.read(client(), timeout);
+        Map<String, String> byRemedy = new TreeMap<>();
+        for (KeyAccess access : denied) {
+            if (!granted.allows(access.keys(), access.writes())) {
+                String remedy = ApplicationRole.remedy(application, access.keys(), access.writes());
+                byRemedy.putIfAbsent(
+                        remedy,
+                        "permission denied: " + application + " may not " + (access.writes() ? "write " : "read ")
+                                + access.keys().toShortString() + "; " + remedy);
+            }
+        }
+        return byRemedy.values();
+    }
+
+    /**
+     * Stops the workers of all queues, and waits up to 30 seconds for the items in progress. Call it before you close
+     * resources that the handlers use.
+     */
+    public void stopWorkers() {
+        session.ifOpen().ifPresent(open -> Futures.awaitCompletion(open.stopWorkers(), WORKER_TIMEOUT));
+    }
+
+    /**
+     * Drains the registered instances, {@linkplain #stopWorkers stops the queue workers}, and then releases all locks
+     * and leaderships. Stop your own work under a lock first. This method is idempotent.
+     */
+    @Override
+    public synchronized void close() {
+        try {
+            discovery.ifOpen().ifPresent(DiscoveryClient::deregisterAll);
+            stopWorkers();
+        } finally {
+            session.close().ifPresent(Session::close);
+            configs.forEach(SharedConfig::close);
+            discovery.close().ifPresent(DiscoveryClient::close);
+            if (ownsClient) {
+                client().close();
+            }
+        }
+    }
+
+    /** A part that is opened on first use, so that an application pays only for what it uses. */
+    private static final class OnDemand<T> implements Supplier<T> {
+        private final Supplier<T> open;
+
+        @GuardedBy("this")
+        private @Nullable T value;
+
+        @GuardedBy("this")
+        private boolean isClosed;
+
+        OnDemand(Supplier<T> open) {
+            this.open = open;
+        }
+
+        @Override
+        public synchronized T get() {
+            if (isClosed) {
+                throw new IllegalStateException("this Pharos object is closed");
+            }
+            if (value == null) {
+                value = open.get();
+            }
+            return value;
+        }
+
+        synchronized Optional<T> ifOpen() {
+            return isClosed ? Optional.empty() : Optional.ofNullable(value);
+        }
+
+        /** Returns the part that the caller must close. */
+        synchronized Optional<T> close() {
+            Optional<T> last = ifOpen();
+            isClosed = true;
+            return last;
+        }
+    }
+}
