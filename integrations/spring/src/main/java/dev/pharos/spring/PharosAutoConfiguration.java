@@ -1,11 +1,15 @@
 package dev.pharos.spring;
 
+import dev.pharos.app.Pharos;
+import dev.pharos.app.PharosOptions;
 import dev.pharos.client.Client;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.metrics.MicrometerClientMetrics;
 import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
 import dev.pharos.discovery.metrics.MicrometerDiscoveryMetrics;
+import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.spring.coordination.GuardedMethodPostProcessor;
 import dev.pharos.spring.coordination.Leaderships;
@@ -37,15 +41,18 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.bootstrap.BootstrapContext;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -71,30 +78,66 @@ public final class PharosAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    Client pharosClient(ClientFactory factory, PharosProperties properties, ObjectProvider<ClientMetrics> metrics) {
-        Client client = factory.create(properties, metrics.getIfAvailable(() -> ClientMetrics.NONE));
+    Client pharosClient(
+            ClientFactory factory,
+            PharosProperties properties,
+            Environment environment,
+            ObjectProvider<ClientMetrics> metrics) {
+        Client client =
+                factory.create(properties, Binder.get(environment), metrics.getIfAvailable(() -> ClientMetrics.NONE));
         factory.logEmbeddedServer();
         return client;
     }
 
-    /** Lazy, like its users, so that an application without locks renews no lease for them. */
     @Bean
+    @ConditionalOnMissingBean
+    Pharos pharos(
+            Client client,
+            PharosProperties properties,
+            Environment environment,
+            ObjectProvider<DiscoveryOptions> discovery) {
+        String name = properties
+                .applicationName(Binder.get(environment))
+                .or(client::application)
+                .orElse(ApplicationKeys.DEFAULT_NAME);
+        return Pharos.of(
+                name,
+                client,
+                new PharosOptions(
+                        properties.sessionTtl(),
+                        properties.cacheDirectory(),
+                        discovery.getIfAvailable(DiscoveryOptions::defaults)));
+    }
+
+    /** The handlers of queues use beans that are destroyed before the bean {@code pharos} is. */
+    @Bean
+    ApplicationListener<ContextClosedEvent> pharosWorkerShutdown(
+            Pharos pharos, ConfigurableApplicationContext context) {
+        return event -> {
+            if (context.equals(event.getApplicationContext())) {
+                pharos.stopWorkers();
+            }
+        };
+    }
+
+    /** Lazy, like its users, so that an application without locks renews no lease for them. */
+    @Bean(destroyMethod = "")
     @Lazy
     @ConditionalOnMissingBean
-    Session pharosSession(Client client, PharosProperties properties) {
-        return Session.openRecovering(client, properties.sessionTtl());
+    Session pharosSession(Pharos pharos) {
+        return pharos.session();
     }
 
     @Bean
     @Lazy
-    NamedLocks pharosLocks(Session session) {
-        return new NamedLocks(session);
+    NamedLocks pharosLocks(Pharos pharos) {
+        return new NamedLocks(pharos);
     }
 
     @Bean
     @Lazy
-    Leaderships pharosLeaderships(Session session) {
-        return new Leaderships(session);
+    Leaderships pharosLeaderships(Pharos pharos) {
+        return new Leaderships(pharos);
     }
 
     @Bean
@@ -164,8 +207,8 @@ public final class PharosAutoConfiguration {
         @ConditionalOnEnabledHealthIndicator("pharos")
         @ConditionalOnMissingBean(name = "pharosHealthIndicator")
         PharosHealthIndicator pharosHealthIndicator(
-                Client client, PharosHealthIndicator.Properties properties, ObjectProvider<ImportedConfig> config) {
-            return new PharosHealthIndicator(client, properties, Optional.ofNullable(config.getIfAvailable()));
+                Pharos pharos, PharosHealthIndicator.Properties properties, ObjectProvider<ImportedConfig> config) {
+            return new PharosHealthIndicator(pharos, properties, Optional.ofNullable(config.getIfAvailable()));
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.pharos.spring;
 
-import dev.pharos.client.Client;
+import dev.pharos.app.Pharos;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
@@ -15,9 +15,6 @@ import dev.pharos.spring.internal.registration.PharosRegistration;
 import dev.pharos.spring.internal.registration.PharosServiceRegistry;
 import dev.pharos.spring.internal.registration.RegistrationFactory;
 import dev.pharos.spring.internal.registration.RegistrationProperties;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.EnvironmentPostProcessor;
@@ -69,13 +66,10 @@ import org.springframework.util.StringUtils;
 public final class PharosDiscoveryAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
-    DiscoveryClient pharosDiscovery(
-            Client client,
-            LookupProperties lookup,
+    DiscoveryOptions pharosDiscoveryOptions(
             RegistrationProperties.Attributes own,
             PharosProperties connection,
-            ObjectProvider<DiscoveryMetrics> metrics)
-            throws IOException {
+            ObjectProvider<DiscoveryMetrics> metrics) {
         DiscoveryOptions options =
                 DiscoveryOptions.defaults().withMetrics(metrics.getIfAvailable(() -> DiscoveryMetrics.NONE));
         if (StringUtils.hasText(own.instanceZone())) {
@@ -84,10 +78,13 @@ public final class PharosDiscoveryAutoConfiguration {
         if (StringUtils.hasText(connection.site())) {
             options = options.withSite(connection.site());
         }
-        if (StringUtils.hasText(lookup.cacheDir())) {
-            options = options.withCacheDirectory(Files.createDirectories(Path.of(lookup.cacheDir())));
-        }
-        return DiscoveryClient.of(client, options);
+        return options;
+    }
+
+    @Bean(destroyMethod = "")
+    @ConditionalOnMissingBean
+    DiscoveryClient pharosDiscovery(Pharos pharos) {
+        return pharos.discovery();
     }
 
     @Bean

@@ -1,12 +1,17 @@
 package dev.pharos.spring;
 
 import dev.pharos.client.Client;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
+import dev.pharos.formats.internal.ApplicationRole.Preset;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testservers.TestApplications;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,7 +24,7 @@ import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** A server with an empty store for each test, and real applications that use it. */
+/** A new server with authentication for each test, and real applications that use it with their credentials. */
 abstract class ApplicationFixture {
     static {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
@@ -27,7 +32,15 @@ abstract class ApplicationFixture {
     }
 
     LocalCluster cluster;
+
+    /** The operator's client, which is logged in as root. */
     Client client;
+
+    @TempDir
+    private Path credentialsDirectory;
+
+    private TestApplications accounts;
+    private Path ordersCredentials;
     private final Deque<ConfigurableApplicationContext> applications = new ArrayDeque<>();
 
     /** Only what the starter needs, which starts several times faster than all of Spring Boot. */
@@ -43,13 +56,33 @@ abstract class ApplicationFixture {
     @BeforeEach
     void startServer(@TempDir Path directory) throws InterruptedException {
         cluster = LocalCluster.start(directory, "--bcrypt-cost=4");
-        client = Client.connect(cluster.clientUrl());
+        accounts = TestApplications.secure(cluster.endpoint());
+        ordersCredentials = addApplication("orders");
+        client = Client.builder()
+                .credentialsFile(credentialsOf(TestApplications.ROOT))
+                .build();
+    }
+
+    /** Creates an application, and returns its credentials file. */
+    Path addApplication(String name) {
+        accounts.add(name, Preset.SERVICE, Map.of());
+        return credentialsOf(name);
+    }
+
+    private Path credentialsOf(String name) {
+        return TestApplications.credentials(credentialsDirectory, name, cluster.endpoint());
+    }
+
+    /** Extends the permissions of the application named orders. */
+    void grant(Grant grant, String... values) {
+        accounts.add("orders", Preset.SERVICE, Map.of(grant, List.of(values)));
     }
 
     @AfterEach
     void stopAll() {
         applications.forEach(ConfigurableApplicationContext::close);
         client.close();
+        accounts.close();
         cluster.close();
     }
 
@@ -64,9 +97,14 @@ abstract class ApplicationFixture {
     }
 
     private ConfigurableApplicationContext run(SpringApplicationBuilder builder, String... properties) {
+        List<String> arguments = new ArrayList<>(List.of(properties));
+        // The variable PHAROS_CREDENTIALS would override a default property, even if the variable is empty.
+        if (arguments.stream().noneMatch(property -> property.startsWith("pharos.credentials="))) {
+            arguments.add("pharos.credentials=" + ordersCredentials);
+        }
         ConfigurableApplicationContext context = builder.registerShutdownHook(false)
-                .properties("spring.application.name=orders", "pharos.endpoints=" + cluster.clientUrl())
-                .run(Stream.of(properties).map(property -> "--" + property).toArray(String[]::new));
+                .properties("spring.application.name=orders")
+                .run(arguments.stream().map(property -> "--" + property).toArray(String[]::new));
         applications.push(context);
         return context;
     }

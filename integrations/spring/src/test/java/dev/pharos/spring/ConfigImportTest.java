@@ -8,11 +8,13 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.spring.internal.config.ImportedConfig;
 import dev.pharos.spring.internal.connection.PharosStartupException;
 import jakarta.validation.constraints.Min;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,6 +49,8 @@ import org.springframework.validation.annotation.Validated;
 @ExtendWith(OutputCaptureExtension.class)
 class ConfigImportTest extends ApplicationFixture {
     private static final String IMPORT = "spring.config.import=pharos:";
+    private static final String FILE = "config/orders/application.yml";
+    private static final String SHARED_FILE = "config/application/application.yml";
 
     static class Beans {
         @Bean
@@ -116,17 +120,17 @@ class ConfigImportTest extends ApplicationFixture {
 
     @Test
     void a_change_that_fails_anywhere_changes_nothing_and_names_its_key() {
-        client.kv().put("config/orders.yml", "greeting: good\npool.size: 5");
+        client.kv().put(FILE, "greeting: good\npool.size: 5");
         ApplicationContext application = start(TypedBeans.class, IMPORT);
         Map<String, String> reasons = Map.of(
-                "shop.days: three", "config/orders.yml: shop.days cannot be bound to int",
-                "shop.days: -1", "config/orders.yml: shop.days is invalid: must be",
-                "divisor: one", "config/orders.yml: divisor cannot be bound to int",
-                "logging.level.a: LOUD", "config/orders.yml: logging.level.a cannot be bound",
-                "shop.days: 5\ndivisor: 0", "config/orders.yml: the bean scopedTarget.divisor failed with the new");
+                "shop.days: three", FILE + ": shop.days cannot be bound to int",
+                "shop.days: -1", FILE + ": shop.days is invalid: must be",
+                "divisor: one", FILE + ": divisor cannot be bound to int",
+                "logging.level.a: LOUD", FILE + ": logging.level.a cannot be bound",
+                "shop.days: 5\ndivisor: 0", FILE + ": the bean scopedTarget.divisor failed with the new");
 
         reasons.forEach((line, reason) -> {
-            client.kv().put("config/orders.yml", "greeting: bad\npool.size: 5\n" + line);
+            client.kv().put(FILE, "greeting: bad\npool.size: 5\n" + line);
             await().untilAsserted(() -> assertThat(problem(application)).startsWith(reason));
             assertThat(application.getEnvironment().getProperty("greeting")).isEqualTo("good");
             awaitGreeting(application, "good");
@@ -143,24 +147,24 @@ class ConfigImportTest extends ApplicationFixture {
     @Test
     @Tag("long")
     void only_the_beans_of_changed_properties_are_bound_and_a_removed_one_gets_its_default() {
-        client.kv().put("config/orders.json", "{\"pool\": {\"size\": 5}, \"shop.days\": \"${days:3}\"}");
+        client.kv().put("config/orders/application.json", "{\"pool\": {\"size\": 5}, \"shop.days\": \"${days:3}\"}");
         ApplicationContext application = start(TypedBeans.class, IMPORT);
         Shop shop = application.getBean(Shop.class);
 
-        client.kv().put("config/application.yml", "days: 7\nshop.labels.a: b");
+        client.kv().put(SHARED_FILE, "days: 7\nshop.labels.a: b");
         await().until(() -> shop.getDays() == 7 && shop.getLabels().containsKey("a"));
         client.kv()
                 .commit(Txn.of(
-                        Delete.key("config/application.yml"), Put.of("config/orders.json", "{\"pool.size\": 5}")));
+                        Delete.key(SHARED_FILE), Put.of("config/orders/application.json", "{\"pool.size\": 5}")));
         await().until(() -> shop.getDays() == 3 && shop.getLabels().isEmpty());
         assertThat(problem(application)).isEmpty();
 
-        client.kv().put("config/application.yml", "shop.admins: [ann, bob]\nlogging.level.a.b: TRACE");
+        client.kv().put(SHARED_FILE, "shop.admins: [ann, bob]\nlogging.level.a.b: TRACE");
         await().until(() ->
                 shop.getAdmins().size() == 2 && LogFactory.getLog("a.b").isTraceEnabled());
-        client.kv().put("config/orders.yml", "shop.admins: [ann]");
+        client.kv().put(FILE, "shop.admins: [ann]");
         await().until(() -> shop.getAdmins().size() == 1);
-        client.kv().delete("config/application.yml");
+        client.kv().delete(SHARED_FILE);
         await().until(() -> !LogFactory.getLog("a.b").isTraceEnabled());
     }
 
@@ -174,10 +178,11 @@ class ConfigImportTest extends ApplicationFixture {
     @Test
     @Tag("long")
     void after_a_failed_binding_the_next_start_takes_all_imports_from_the_copy(@TempDir Path cache) {
-        String[] properties = {IMPORT + ",pharos:database", "pharos.config.cache-dir=" + cache};
+        grant(Grant.READS, "config/database/");
+        String[] properties = {IMPORT + ",pharos:database", "pharos.cache-dir=" + cache};
         client.kv().put("config/database/greeting", "old");
         ConfigurableApplicationContext first = start(TypedBeans.class, properties);
-        await().until(() -> Stream.of(cache.toFile().list()).anyMatch(name -> name.endsWith(".json")));
+        await().until(() -> Stream.of(cache.toFile().listFiles()).anyMatch(file -> isCopy(file.toPath())));
         first.close();
         client.kv().commit(Txn.of(Put.of("config/orders/shop/days", "x"), Put.of("config/database/greeting", "new")));
 
@@ -189,13 +194,13 @@ class ConfigImportTest extends ApplicationFixture {
     @Tag("long")
     void a_start_uses_the_last_good_copy_if_the_cluster_is_away_or_has_what_was_rejected(
             @TempDir Path cache, CapturedOutput output) throws Exception {
-        String[] properties = {IMPORT, "pharos.config.cache-dir=" + cache, "pharos.call-timeout=1s"};
+        String[] properties = {IMPORT, "pharos.cache-dir=" + cache, "pharos.call-timeout=1s"};
         client.kv().put("config/orders/shop/days", "5");
         ConfigurableApplicationContext first = start(TypedBeans.class, properties);
         client.kv().put("config/orders/shop/days", "five");
         await().ignoreExceptions()
                 .until(() -> Stream.of(cache.toFile().listFiles())
-                        .anyMatch(file -> contentOf(file.toPath()).contains("\"refused\":{\"config")));
+                        .anyMatch(file -> contentOf(file.toPath()).contains("\"rejected\":{\"config")));
         first.close();
 
         assertThat(start(TypedBeans.class, properties).getBean(Shop.class).getDays())
@@ -223,14 +228,19 @@ class ConfigImportTest extends ApplicationFixture {
         client.kv().put("config/orders/greeting", "plain");
         awaitGreeting(application, "plain");
 
-        client.kv().put("config/orders.yml", "shop.days: ${secret}\nsecret: '{cipher}" + cipher.encrypt("4") + "'");
+        client.kv().put(FILE, "shop.days: ${secret}\nsecret: '{cipher}" + cipher.encrypt("4") + "'");
         await().until(() -> application.getBean(Shop.class).getDays() == 4);
         client.kv().put("config/orders/secret", "{cipher}" + cipher.encrypt("5"));
         await().until(() -> application.getBean(Shop.class).getDays() == 5);
     }
 
+    /** The cache also contains temporary files, and a directory for services. */
+    private static boolean isCopy(Path file) {
+        return Files.isRegularFile(file) && file.getFileName().toString().startsWith("orders-");
+    }
+
     private static String contentOf(Path file) {
-        return file.toString().endsWith(".json") ? org.assertj.core.util.Files.contentOf(file.toFile(), "UTF-8") : "";
+        return isCopy(file) ? org.assertj.core.util.Files.contentOf(file.toFile(), "UTF-8") : "";
     }
 
     private static void awaitGreeting(ApplicationContext application, String expected) {
@@ -242,16 +252,16 @@ class ConfigImportTest extends ApplicationFixture {
     @Test
     void the_most_specific_key_wins_and_deleting_it_reveals_the_next() {
         List<String> keys = List.of(
-                "config/orders,dev/greeting",
-                "config/orders-dev.properties",
-                "config/orders-dev.yml",
-                "config/application,dev/greeting",
+                "config/orders/@dev/greeting",
+                "config/orders/application-dev.properties",
+                "config/orders/application-dev.yml",
+                "config/application/@dev/greeting",
                 "config/orders/greeting",
-                "config/orders.yaml",
+                "config/orders/application.yaml",
                 "config/application/greeting",
-                "config/application.yml");
+                SHARED_FILE);
         keys.forEach(key -> client.kv().put(key, key.endsWith("greeting") ? key : "greeting: " + key));
-        client.kv().put("config/orders,prod/greeting", "another profile");
+        client.kv().put("config/orders/@prod/greeting", "another profile");
         client.kv().put("config/orders-api/greeting", "another application");
 
         ApplicationContext application = start(Beans.class, IMPORT, "spring.profiles.active=dev");
@@ -270,6 +280,7 @@ class ConfigImportTest extends ApplicationFixture {
     @Test
     @Tag("long")
     void outside_its_home_the_configuration_is_read_from_the_copy() {
+        grant(Grant.SITES, "a");
         client.kv().put("config/orders/greeting", "own");
         client.kv().put("sites/a/config/orders/greeting", "copied");
         assertThatThrownBy(() -> start(Beans.class, IMPORT, "pharos.config.home=a", "pharos.site=b"))
@@ -286,10 +297,11 @@ class ConfigImportTest extends ApplicationFixture {
 
     @Test
     void it_reads_nested_keys_documents_of_profiles_and_named_imports() {
+        grant(Grant.READS, "settings/");
         client.kv().put("settings/orders/db/pool/size", "7");
         client.kv().put("settings/orders/data", "consul:\n  format: yaml");
-        client.kv().put("settings/database.properties", "city=Zürich");
-        client.kv().put("settings/orders.yml", """
+        client.kv().put("settings/database/application.properties", "city=Zürich");
+        client.kv().put("settings/orders/application.yml", """
                 greeting: plain
                 ---
                 spring.config.activate.on-profile: dev
@@ -311,25 +323,25 @@ class ConfigImportTest extends ApplicationFixture {
                 .containsExactly("7", "yaml", "Zürich", "dev");
         client.kv()
                 .put(
-                        "settings/orders.yml",
+                        "settings/orders/application.yml",
                         "greeting: plain\n---\nspring.config.activate.on-profile: prod\ngreeting: dev");
         awaitGreeting(application, "plain");
-        client.kv().put("settings/orders.yml", "greeting: one document");
+        client.kv().put("settings/orders/application.yml", "greeting: one document");
         awaitGreeting(application, "one document");
     }
 
     @Test
     void a_malformed_file_stops_a_start_but_not_a_running_application(CapturedOutput output) {
-        client.kv().put("config/orders.yml", "greeting: good");
+        client.kv().put(FILE, "greeting: good");
         ApplicationContext application = start(Beans.class, IMPORT);
 
-        client.kv().put("config/orders.yml", "greeting: [bad");
-        await().until(() -> output.getAll().contains("and kept the previous values. config/orders.yml: line 1"));
+        client.kv().put(FILE, "greeting: [bad");
+        await().until(() -> output.getAll().contains("and kept the previous values. " + FILE + ": line 1"));
         awaitGreeting(application, "good");
-        assertThatThrownBy(() -> start(Beans.class, IMPORT)).hasMessageContaining("config/orders.yml");
+        assertThatThrownBy(() -> start(Beans.class, IMPORT)).hasMessageContaining(FILE);
         assertThat(output).contains("Correct the value of the key");
 
-        client.kv().put("config/orders.yml", "greeting: mended");
+        client.kv().put(FILE, "greeting: mended");
         awaitGreeting(application, "mended");
     }
 
@@ -341,7 +353,7 @@ class ConfigImportTest extends ApplicationFixture {
 
         assertThatThrownBy(() -> start(Beans.class, IMPORT, "pharos.call-timeout=200ms", "pharos.config.timeout=1s"))
                 .isInstanceOf(PharosStartupException.class)
-                .hasMessageContainingAll("pharos:config/application, config/orders", cluster.endpoint());
+                .hasMessageContainingAll("pharos:config/application/, config/orders/", cluster.endpoint());
         ApplicationContext application =
                 start(Beans.class, "spring.config.import=optional:pharos:", "pharos.call-timeout=1s");
         awaitGreeting(application, "none");
@@ -377,12 +389,12 @@ class ConfigImportTest extends ApplicationFixture {
     @Test
     @Tag("long")
     void a_change_behind_a_malformed_file_is_applied_when_that_is_deleted(CapturedOutput output) {
+        grant(Grant.READS, "config/database/");
         ApplicationContext application = start(Beans.class, IMPORT + ",pharos:database");
 
-        client.kv()
-                .commit(Txn.of(Put.of("config/orders.yml", "a: ["), Put.of("config/database/greeting", "held back")));
+        client.kv().commit(Txn.of(Put.of(FILE, "a: ["), Put.of("config/database/greeting", "held back")));
         await().until(() -> output.getAll().contains("Rejected a configuration change"));
-        client.kv().delete("config/orders.yml");
+        client.kv().delete(FILE);
 
         awaitGreeting(application, "held back");
     }

@@ -47,7 +47,7 @@ class ConnectionTest extends ApplicationFixture {
     void a_failed_start_stops_the_embedded_server(@TempDir Path directory) {
         String data = "pharos.embedded.data-dir=" + directory;
         try (ConfigurableApplicationContext first = start(NoBeans.class, EMBEDDED, ANY_PORT, data)) {
-            first.getBean(Client.class).kv().put("config/orders.yml", "a: [");
+            first.getBean(Client.class).kv().put("config/orders/application.yml", "a: [");
         }
         assertThatThrownBy(() -> start(NoBeans.class, EMBEDDED, ANY_PORT, data, "spring.config.import=pharos:"))
                 .hasMessageContaining("malformed");

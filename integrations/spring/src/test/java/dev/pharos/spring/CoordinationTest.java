@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.pharos.app.Pharos;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
+import dev.pharos.recipes.lock.DistributedLock;
+import dev.pharos.recipes.lock.LockHandle;
 import dev.pharos.recipes.lock.LockLostException;
 import dev.pharos.recipes.lock.LockNotAcquiredException;
-import dev.pharos.recipes.session.Session;
 import dev.pharos.spring.coordination.Leaderships;
 import dev.pharos.spring.coordination.NamedLocks;
 import dev.pharos.spring.coordination.PharosLeaderOnly;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,7 +51,15 @@ import reactor.core.publisher.Mono;
 
 @Timeout(120)
 class CoordinationTest extends ApplicationFixture {
+    private static final String LOCKS = "apps/orders/locks/";
+    private static final String ELECTIONS = "apps/orders/elections/";
+
     static class Jobs {
+        @PharosLocked("report")
+        public <T> T report(Supplier<T> work) {
+            return work.get();
+        }
+
         @PharosLocked("order/#{#id}")
         public String ship(long id, Supplier<String> work) {
             return work.get();
@@ -95,8 +106,8 @@ class CoordinationTest extends ApplicationFixture {
         final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
         @Bean
-        PharosLeaderInitiator initiator(Session session) {
-            return new PharosLeaderInitiator(session, "import");
+        PharosLeaderInitiator initiator(Pharos pharos) {
+            return new PharosLeaderInitiator(pharos, "import");
         }
 
         @EventListener
@@ -106,11 +117,11 @@ class CoordinationTest extends ApplicationFixture {
     }
 
     private int contenders() {
-        return client.kv().get(Get.prefix("locks/")).keyValues().size();
+        return client.kv().get(Get.prefix(LOCKS)).keyValues().size();
     }
 
     @Test
-    void a_locked_method_excludes_other_applications_per_key_and_is_reentrant() {
+    void a_locked_method_excludes_other_instances_per_key_and_is_reentrant() {
         Jobs one = start(Jobs.class).getBean(Jobs.class);
         Jobs other = start(Jobs.class).getBean(Jobs.class);
         List<CompletableFuture<Void>> waiting = new ArrayList<>();
@@ -138,6 +149,31 @@ class CoordinationTest extends ApplicationFixture {
     }
 
     @Test
+    void a_locked_method_and_the_lock_of_the_same_name_exclude_each_other() {
+        ApplicationContext application = start(Jobs.class);
+        Jobs jobs = application.getBean(Jobs.class);
+        DistributedLock lock = application.getBean(Pharos.class).lock("report");
+
+        Optional<LockHandle> duringMethod = jobs.report(lock::tryAcquire);
+        assertThat(duringMethod).isEmpty();
+
+        LockHandle handle = lock.acquireAsync().join();
+        assertThatThrownBy(() -> jobs.report(() -> "both")).isInstanceOf(LockNotAcquiredException.class);
+        handle.close();
+    }
+
+    @Test
+    void locks_of_the_same_name_in_two_applications_are_independent() {
+        Jobs orders = start(Jobs.class).getBean(Jobs.class);
+        Jobs stock = start(Jobs.class, "spring.application.name=stock", "pharos.credentials=" + addApplication("stock"))
+                .getBean(Jobs.class);
+
+        String result = orders.report(() -> stock.report(() -> "both"));
+
+        assertThat(result).isEqualTo("both");
+    }
+
+    @Test
     @Tag("long")
     void a_minimum_hold_survives_a_redeployment_and_ends_at_its_time() {
         ConfigurableApplicationContext old = start(Nightly.class);
@@ -154,7 +190,7 @@ class CoordinationTest extends ApplicationFixture {
                 .isFalse();
 
         client.kv()
-                .put(Put.of("locks/nightly/held-until", Instant.now().toString())
+                .put(Put.of(LOCKS + "nightly/held-until", Instant.now().toString())
                         .keepLease());
         await().until(() -> Nightly.RUNS.get() == 2);
     }
@@ -214,7 +250,7 @@ class CoordinationTest extends ApplicationFixture {
         CompletableFuture<Void> lost =
                 application.getBean(NamedLocks.class).held("order/1").lost();
         client.leases()
-                .revoke(client.kv().get(Get.prefix("locks/")).keyValues().get(0).lease());
+                .revoke(client.kv().get(Get.prefix(LOCKS)).keyValues().get(0).lease());
         lost.get();
         assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
         await().ignoreExceptions()
@@ -228,7 +264,7 @@ class CoordinationTest extends ApplicationFixture {
         assertThat(one.getBean(Role.class).events.take()).isEqualTo("OnGrantedEvent import");
         ApplicationContext other = start(Role.class);
         await().until(() ->
-                client.kv().get(Get.prefix("leaders/import/")).keyValues().size() == 2);
+                client.kv().get(Get.prefix(ELECTIONS + "import/")).keyValues().size() == 2);
         Context leading = one.getBean(PharosLeaderInitiator.class).getContext();
         assertThat(leading.isLeader()).isTrue();
 
@@ -248,9 +284,7 @@ class CoordinationTest extends ApplicationFixture {
         Thread stopping = new Thread(application::close);
         Supplier<String> work = () -> {
             beginStop(stopping);
-            assertThat(client.kv()
-                            .get(Get.prefix(isLocked ? "locks/" : "leaders/"))
-                            .keyValues())
+            assertThat(client.kv().get(Get.prefix(isLocked ? LOCKS : ELECTIONS)).keyValues())
                     .hasSize(1);
             return "done";
         };
@@ -307,6 +341,6 @@ class CoordinationTest extends ApplicationFixture {
         });
 
         assertThat(runs).containsExactly("nested");
-        await().until(() -> client.kv().get(Get.prefix("leaders/")).keyValues().isEmpty());
+        await().until(() -> client.kv().get(Get.prefix(ELECTIONS)).keyValues().isEmpty());
     }
 }

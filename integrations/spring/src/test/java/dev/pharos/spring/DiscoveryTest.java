@@ -13,6 +13,8 @@ import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.formats.internal.ApplicationRole;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.ServiceInstance;
@@ -175,6 +177,7 @@ class DiscoveryTest extends ApplicationFixture {
 
     @Test
     void calls_go_by_name_by_weight_and_around_failing_and_drained_instances(CapturedOutput output) throws Exception {
+        grant(Grant.CALLS, "stock");
         ApplicationContext application = startWeb(Web.class);
         RestClient http = application.getBean(RestClient.Builder.class).build();
         WebClient reactive = application.getBean(WebClient.Builder.class).build();
@@ -211,7 +214,7 @@ class DiscoveryTest extends ApplicationFixture {
     void the_web_server_outlives_the_wait_for_a_slow_consumer() throws Exception {
         ConfigurableApplicationContext application = startWeb(Web.class, "pharos.discovery.drain-timeout=1m");
         String url = "http://" + orders().get(0).address() + "/hello";
-        String slowConsumer = DiscoveryKeys.defaults().consumerAckPrefix("orders") + "slow";
+        String slowConsumer = DiscoveryKeys.defaults().consumerAckPrefix("orders") + "shop/slow";
         client.kv().put(slowConsumer, "0");
 
         CompletableFuture<Void> stopped = CompletableFuture.runAsync(application::close);
@@ -245,7 +248,7 @@ class DiscoveryTest extends ApplicationFixture {
         assertThat(application.getBean(PharosDiscoveryClient.class).getInstances("orders"))
                 .hasSize(1);
 
-        await().until(() -> get.apply("health/pharos").contains("\"status\":\"UP\""));
+        await().untilAsserted(() -> assertThat(get.apply("health/pharos")).contains("\"status\":\"UP\""));
         assertThat(get.apply("pharos")).contains("\"state\":\"REGISTERED\"", "\"services\":{\"orders\"");
         assertThat(get.apply("metrics")).contains("pharos.client.", "pharos.discovery.");
         assertThat(get.apply("serviceregistry")).contains("UP");
@@ -257,6 +260,8 @@ class DiscoveryTest extends ApplicationFixture {
 
     @Test
     void the_properties_describe_the_instance() {
+        grant(Grant.REGISTERS, "billing");
+        grant(Grant.CALLS, "billing");
         ApplicationContext application = start(
                 NoBeans.class,
                 PORT,
@@ -326,6 +331,7 @@ class DiscoveryTest extends ApplicationFixture {
     @Test
     @Tag("long")
     void a_gateway_hears_of_new_services() throws Exception {
+        grant(Grant.CALLS, ApplicationRole.ALL_SERVICES, "stock");
         ConfigurableApplicationContext application = start(NoBeans.class, PORT, "pharos.discovery.register=false");
         PharosDiscoveryClient lookup = application.getBean(PharosDiscoveryClient.class);
         BlockingQueue<List<String>> routes = new LinkedBlockingQueue<>();
@@ -352,6 +358,8 @@ class DiscoveryTest extends ApplicationFixture {
     @Test
     @Tag("long")
     void the_application_may_run_its_own_grpc_server_with_the_libraries_of_spring_boot() {
+        grant(Grant.REGISTERS, "orders-grpc");
+        grant(Grant.CALLS, "orders-grpc");
         ApplicationContext application =
                 startWeb(Grpc.class, "spring.grpc.server.address=127.0.0.1", "spring.grpc.server.port=0");
         int port = application.getBean(GrpcServerLifecycle.class).getPort();
@@ -395,7 +403,7 @@ class DiscoveryTest extends ApplicationFixture {
                         .withDrainTimeout(Duration.ofHours(1))));
         await().until(() -> orders().size() == 2);
         EarlyServer server = application.getBean(EarlyServer.class);
-        String slowConsumer = DiscoveryKeys.defaults().consumerAckPrefix("orders") + "slow";
+        String slowConsumer = DiscoveryKeys.defaults().consumerAckPrefix("orders") + "shop/slow";
         client.kv().put(slowConsumer, "0");
 
         CompletableFuture<Void> stopped = CompletableFuture.runAsync(application::close);

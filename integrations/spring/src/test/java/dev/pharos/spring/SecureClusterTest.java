@@ -1,16 +1,21 @@
 package dev.pharos.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.rpc.AuthRpc;
+import dev.pharos.formats.internal.ApplicationKeys;
+import dev.pharos.formats.internal.ApplicationRole;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
+import dev.pharos.formats.internal.ApplicationRole.Preset;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.spring.coordination.Leaderships;
 import dev.pharos.spring.coordination.PharosLeaderOnly;
 import dev.pharos.spring.coordination.PharosLocked;
+import dev.pharos.spring.internal.actuator.PharosHealthIndicator;
 import dev.pharos.spring.internal.discovery.PharosDiscoveryClient;
 import dev.pharos.testkit.tls.TestCertificate;
 import dev.pharos.wire.proto.authpb.Permission;
@@ -19,28 +24,23 @@ import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
-import dev.pharos.wire.value.Bytes;
-import dev.pharos.wire.value.KeyRange;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** An application works over TLS with no more than the grants in {@code docs/use/spring.md}. */
+/** An application works over TLS with no more than its role, and reports a wrong identity or permission. */
 @Timeout(120)
 class SecureClusterTest extends ApplicationFixture {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final Pattern GRANT = Pattern.compile("`(read|readwrite)` on `([^`]+)`");
     private static final String PASSWORD = "secret";
 
     @TempDir
@@ -57,7 +57,7 @@ class SecureClusterTest extends ApplicationFixture {
     }
 
     @Test
-    void the_documented_grants_suffice() throws Exception {
+    void the_role_of_a_service_suffices() throws Exception {
         TestCertificate certificate = restartWithTls();
         client.kv().put("config/orders/greeting", "hello");
         client.kv().put("discovery/stock/instances/a", "{\"host\":\"10.0.0.1\",\"ports\":{\"http\":80}}");
@@ -65,6 +65,8 @@ class SecureClusterTest extends ApplicationFixture {
 
         ConfigurableApplicationContext application = start(
                 Jobs.class,
+                "pharos.credentials=",
+                "pharos.endpoints=" + cluster.clientUrl(),
                 "pharos.tls.ca-cert=" + certificate.file(),
                 "pharos.auth.username=orders",
                 "pharos.auth.password-file=" + Files.writeString(directory.resolve("password"), PASSWORD + "\n"),
@@ -81,12 +83,36 @@ class SecureClusterTest extends ApplicationFixture {
                 .hasSize(1);
         try (Client root = connect(certificate, "root:" + PASSWORD)) {
             await().until(() -> !root.kv()
-                    .get(Get.prefix("discovery.followers/stock/"))
+                    .get(Get.prefix("discovery.consumers/stock/orders/"))
                     .keyValues()
                     .isEmpty());
         }
         // If it couldn't see that it has no consumers, this would take the whole drain timeout.
         assertThat(CompletableFuture.runAsync(application::close)).succeedsWithin(TIMEOUT);
+    }
+
+    @Test
+    void the_health_indicator_shows_the_command_for_a_denied_permission_until_it_is_granted() {
+        ConfigurableApplicationContext application = start(Jobs.class, "management.health.pharos.timeout=1m");
+        PharosHealthIndicator indicator = application.getBean(PharosHealthIndicator.class);
+        PharosDiscoveryClient lookup = application.getBean(PharosDiscoveryClient.class);
+        assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
+
+        assertThatThrownBy(() -> lookup.getInstances("stock")).hasMessageContaining("permission");
+
+        Health denied = indicator.health();
+        assertThat(denied.getStatus()).isEqualTo(Status.UNKNOWN);
+        assertThat(denied.getDetails().get("error")).asString().contains("pharos apps add orders --calls stock");
+        grant(Grant.CALLS, "stock");
+        assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
+    }
+
+    @Test
+    void the_credentials_of_another_application_fail_the_start() {
+        Path foreign = addApplication("stock");
+
+        assertThatThrownBy(() -> start(Jobs.class, "pharos.credentials=" + foreign))
+                .hasMessageContainingAll("this application is orders", foreign + " contains the credentials of stock");
     }
 
     private TestCertificate restartWithTls() throws InterruptedException {
@@ -111,7 +137,7 @@ class SecureClusterTest extends ApplicationFixture {
                 .build();
     }
 
-    private static void enableAuth(AuthRpc auth) throws IOException {
+    private static void enableAuth(AuthRpc auth) {
         for (String name : List.of("root", "orders")) {
             var user = AuthUserAddRequest.newBuilder().setName(name).setPassword(PASSWORD);
             var role = AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name);
@@ -120,21 +146,19 @@ class SecureClusterTest extends ApplicationFixture {
                     .join();
             auth.grantRole(role.build(), TIMEOUT).join();
         }
-        GRANT.matcher(Files.readString(Path.of("../../docs/use/spring.md")))
-                .results()
-                .forEach(
-                        grant -> auth.grantPermission(toRequest(grant), TIMEOUT).join());
+        ApplicationRole orders = new ApplicationRole(new ApplicationKeys("orders"), List.of())
+                .add(Preset.SERVICE)
+                .add(Grant.CALLS, "stock");
+        for (Permission permission : orders.permissions()) {
+            auth.grantPermission(toRequest(permission), TIMEOUT).join();
+        }
         auth.enable(AuthEnableRequest.getDefaultInstance(), TIMEOUT).join();
     }
 
-    private static AuthRoleGrantPermissionRequest toRequest(MatchResult grant) {
-        byte[] end = KeyRange.prefixEnd(Bytes.fromUtf8(grant.group(2))).toByteArray();
+    private static AuthRoleGrantPermissionRequest toRequest(Permission permission) {
         return AuthRoleGrantPermissionRequest.newBuilder()
                 .setName("orders")
-                .setPerm(Permission.newBuilder()
-                        .setPermType(Permission.Type.valueOf(grant.group(1).toUpperCase(Locale.ROOT)))
-                        .setKey(ByteString.copyFromUtf8(grant.group(2)))
-                        .setRangeEnd(ByteString.copyFrom(end)))
+                .setPerm(permission)
                 .build();
     }
 }

@@ -1,11 +1,11 @@
 package dev.pharos.spring.coordination;
 
+import dev.pharos.app.RecipeScope;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.election.Election;
 import dev.pharos.recipes.election.LeaderLatch;
 import dev.pharos.recipes.election.LeaderLatchListener;
 import dev.pharos.recipes.election.Leadership;
-import dev.pharos.recipes.session.Session;
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.Map;
@@ -35,20 +35,15 @@ public final class Leaderships implements SmartLifecycle {
 
     private static final int FIRST_RESULT_SECONDS = 5;
 
-    private final Session session;
+    private final RecipeScope scope;
     private final Set<String> names = new HashSet<>();
     private final Map<String, LeaderLatch> latches = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<Void>> firstResults = new ConcurrentHashMap<>();
     private final InFlightCounter methods = new InFlightCounter();
     private volatile boolean isRunning;
 
-    public Leaderships(Session session) {
-        this.session = session;
-    }
-
-    /** Returns the election with this name, as {@link PharosLeaderOnly} uses it. */
-    public static Election election(Session session, String name) {
-        return Election.of(session, "leaders/" + NamedLocks.requireName(name));
+    public Leaderships(RecipeScope scope) {
+        this.scope = scope;
     }
 
     synchronized void join(String name) {
@@ -62,7 +57,7 @@ public final class Leaderships implements SmartLifecycle {
             return;
         }
         String candidate = ManagementFactory.getRuntimeMXBean().getName() + "/" + UUID.randomUUID();
-        Election election = election(session, name);
+        Election election = scope.election(name);
         LeaderLatch latch = LeaderLatch.of(election, candidate);
         CompletableFuture<Void> firstResult = new CompletableFuture<>();
         Subscription observer =

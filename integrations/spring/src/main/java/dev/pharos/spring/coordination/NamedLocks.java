@@ -1,16 +1,15 @@
 package dev.pharos.spring.coordination;
 
+import dev.pharos.app.RecipeScope;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Kv;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.recipes.lock.DistributedLock;
 import dev.pharos.recipes.lock.LockHandle;
 import dev.pharos.recipes.lock.LockNotAcquiredException;
 import dev.pharos.recipes.lock.ReentrantDistributedLock;
-import dev.pharos.recipes.session.Session;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -19,27 +18,19 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * Provides the application's distributed locks by name. The locks are {@link ReentrantDistributedLock}s under the
- * prefix {@code locks/}. During shutdown, the application waits for the threads that hold a lock.
+ * Provides the application's distributed locks by name. The locks are those of {@link RecipeScope#lock}, made
+ * reentrant. During shutdown, the application waits for the threads that hold a lock.
  *
  * <p>{@link PharosLocked} and the lock registry for Spring Integration both use these locks, so they exclude each other
  * if they use the same name. This class is thread-safe.
  */
 public final class NamedLocks implements AutoCloseable {
-    private static final String PREFIX = "locks/";
 
-    private final Session session;
+    private final RecipeScope scope;
     private final InFlightCounter holders = new InFlightCounter();
 
-    public NamedLocks(Session session) {
-        this.session = session;
-    }
-
-    static String requireName(String name) {
-        if (name.isEmpty()) {
-            throw new IllegalArgumentException("the name of a lock or an election must not be empty");
-        }
-        return name;
+    public NamedLocks(RecipeScope scope) {
+        this.scope = scope;
     }
 
     /**
@@ -51,7 +42,7 @@ public final class NamedLocks implements AutoCloseable {
     }
 
     private ReentrantDistributedLock jdkLock(String name) {
-        return DistributedLock.of(session, PREFIX + requireName(name)).asJdkLock();
+        return scope.lock(name).asJdkLock();
     }
 
     /**
@@ -71,20 +62,20 @@ public final class NamedLocks implements AutoCloseable {
      */
     void holdAtLeast(String name, Duration time) {
         Instant end = Instant.now().plus(time);
-        long lease = session.client().leases().grant(Duration.ofSeconds(time.toSeconds() + 1));
+        long lease = scope.client().leases().grant(Duration.ofSeconds(time.toSeconds() + 1));
         held(name).commit(Txn.of(Put.of(holdKey(name), end.toString()).withLease(lease)));
     }
 
     /** Ends a minimum hold whose time has passed. Its lease can last much longer, since leader elections renew it. */
     void endExpiredHold(String name) {
-        Kv kv = session.client().kv();
+        Kv kv = scope.client().kv();
         kv.get(holdKey(name))
                 .filter(NamedLocks::hasExpired)
                 .ifPresent(hold -> kv.commit(Txn.when(Compare.unchanged(hold)).then(Delete.key(hold.key()))));
     }
 
-    private static String holdKey(String name) {
-        return PREFIX + requireName(name) + "/held-until";
+    private String holdKey(String name) {
+        return scope.lock(name).name() + "/held-until";
     }
 
     private static boolean hasExpired(KeyValue hold) {

@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a method under a distributed lock, so that only one thread across all applications runs the method at a time.
+ * Runs a method under a distributed lock, so that only one thread across all instances runs the method at a time.
  *
  * <pre>{@code
  * @PharosLocked(value = "order-#{#id}", waitFor = "10s")
@@ -25,7 +25,7 @@ import java.lang.annotation.Target;
 @Target(ElementType.METHOD)
 public @interface PharosLocked {
     /**
-     * The name of the lock, shared by all applications. It may contain placeholders, and expressions in
+     * The name of the lock within this application. It may contain placeholders, and expressions in
      * <code>#{...}</code> that refer to the method's parameters. By default, the name of the class and the method.
      */
     String value() default "";

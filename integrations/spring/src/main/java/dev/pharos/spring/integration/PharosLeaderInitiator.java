@@ -1,8 +1,7 @@
 package dev.pharos.spring.integration;
 
+import dev.pharos.app.RecipeScope;
 import dev.pharos.recipes.election.LeaderSelector;
-import dev.pharos.recipes.session.Session;
-import dev.pharos.spring.coordination.Leaderships;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
@@ -22,20 +21,20 @@ import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
  * has lost its session. This class is thread-safe.
  */
 public final class PharosLeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
-    private final Session session;
+    private final RecipeScope scope;
     private final Candidate candidate;
     private final DefaultLeaderEventPublisher events = new DefaultLeaderEventPublisher();
     private final Context context = new SelectorContext();
     private volatile @Nullable LeaderSelector selector;
 
-    public PharosLeaderInitiator(Session session, Candidate candidate) {
-        this.session = session;
+    public PharosLeaderInitiator(RecipeScope scope, Candidate candidate) {
+        this.scope = scope;
         this.candidate = candidate;
     }
 
     /** Creates an initiator that only publishes events. Its candidate has a random id. */
-    public PharosLeaderInitiator(Session session, String role) {
-        this(session, new DefaultCandidate(UUID.randomUUID().toString(), role));
+    public PharosLeaderInitiator(RecipeScope scope, String role) {
+        this(scope, new DefaultCandidate(UUID.randomUUID().toString(), role));
     }
 
     /** Returns the context, which reports whether this candidate is the leader and lets it yield the leadership. */
@@ -51,8 +50,8 @@ public final class PharosLeaderInitiator implements SmartLifecycle, ApplicationE
     @Override
     public synchronized void start() {
         if (selector == null) {
-            LeaderSelector started = LeaderSelector.of(
-                    Leaderships.election(session, candidate.getRole()), candidate.getId(), leadership -> lead());
+            LeaderSelector started =
+                    LeaderSelector.of(scope.election(candidate.getRole()), candidate.getId(), leadership -> lead());
             selector = started;
             started.autoRequeue();
             started.start();

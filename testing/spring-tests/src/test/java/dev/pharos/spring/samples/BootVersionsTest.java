@@ -23,13 +23,14 @@ class BootVersionsTest extends ProcessFixture {
     void it_registers_calls_itself_and_follows_its_configuration(String module, String other) throws Exception {
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("data"));
                 Client client = Client.connect(cluster.clientUrl())) {
-            client.kv().put("config/orders.properties", "shop.city=Zürich");
+            client.kv().put("config/orders/application.properties", "shop.city=Zürich");
             int port = LocalMemberAddress.reservePort();
             int nobody = LocalMemberAddress.reservePort();
             Program orders = app(module, """
                     spring.application.name=orders server.port=%d pharos.endpoints=%s
                     spring.config.import=optional:configserver:http://127.0.0.1:%d,pharos:
-                    eureka.client.service-url.defaultZone=http://127.0.0.1:%3$d/eureka eureka.client.refresh.enable=false
+                    eureka.client.service-url.defaultZone=http://127.0.0.1:%3$d/eureka
+                    eureka.client.refresh.enable=false
                     spring.cloud.consul.host=127.0.0.1 spring.cloud.consul.port=%3$d
                     spring.cloud.consul.discovery.register=false
                     eureka.client.enabled=%4$b spring.cloud.consul.enabled=%5$b

@@ -255,6 +255,7 @@ final class DocumentedProjectsTest {
                 "java.time",
                 "java.util.concurrent",
                 "java.util.concurrent.locks",
+                "dev.pharos.app",
                 "dev.pharos.client",
                 "dev.pharos.shedlock",
                 "dev.pharos.recipes.election",
@@ -272,7 +273,7 @@ final class DocumentedProjectsTest {
         source.append("""
                 abstract class Guide {
                     CuratorFramework curator; RedissonClient redisson; HazelcastInstance hazelcast;
-                    javax.sql.DataSource dataSource; Client client; Session session;
+                    javax.sql.DataSource dataSource; Client client; Session session; Pharos pharos;
                     abstract void work();
                     abstract void save(long token);
                 """);

@@ -60,7 +60,7 @@ class MigrationTest extends ProcessFixture {
         return new Instance(service, port, app(module, """
                 spring.application.name=%s server.port=%d eureka.client.enabled=%b pharos.enabled=%b
                 pharos.endpoints=%s spring.config.import=pharos: pharos.discovery.health-check-path=%s
-                pharos.discovery.cache-dir=%8$s/%1$s-%2$d
+                pharos.cache-dir=%8$s/%1$s-%2$d
                 spring.cloud.config.enabled=false spring.cloud.consul.enabled=false
                 eureka.client.service-url.defaultZone=http://127.0.0.1:%d/eureka eureka.client.refresh.enable=false
                 eureka.client.registry-fetch-interval-seconds=1 eureka.instance.hostname=localhost
@@ -197,7 +197,7 @@ class MigrationTest extends ProcessFixture {
 
         assertThat(push(1, "shop.days: [2", "--canary 1")).contains("stock.yml: line 1");
         assertThat(push(1, "shop.days: two", "--canary 1"))
-                .contains("rejected the change: config/stock.yml: shop.days");
+                .contains("rejected the change: config/stock/application.yml: shop.days");
         assertThat(push(1, "shop.days: 2\nshop.closed: true", "--canary 1"))
                 .contains("has become unhealthy", "the canaries are healthy");
         assertThat(all).filteredOn(each -> hasApplied(each.program)).hasSize(1);

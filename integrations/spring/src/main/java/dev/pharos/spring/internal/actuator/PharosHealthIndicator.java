@@ -1,9 +1,8 @@
 package dev.pharos.spring.internal.actuator;
 
-import dev.pharos.client.Client;
-import dev.pharos.client.model.CallFailedException;
+import dev.pharos.app.Pharos;
+import dev.pharos.app.PharosHealth;
 import dev.pharos.spring.internal.config.ImportedConfig;
-import dev.pharos.wire.error.EtcdError;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -14,11 +13,11 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 
 /**
- * Reports whether the cluster can serve a linearizable read. By default a failure is {@code UNKNOWN}, which doesn't
+ * Reports {@link Pharos#health}, including denied permissions. By default a failure is {@code UNKNOWN}, which doesn't
  * change the health of the application: otherwise, an outage of the registry would take all services down. Thread-safe.
  */
 public final class PharosHealthIndicator implements HealthIndicator {
-    private final Client client;
+    private final Pharos pharos;
     private final Properties properties;
     private final Optional<ImportedConfig> config;
 
@@ -36,9 +35,9 @@ public final class PharosHealthIndicator implements HealthIndicator {
             @DefaultValue("UNKNOWN") String failureStatus,
             @DefaultValue("500ms") Duration timeout) {}
 
-    public PharosHealthIndicator(Client client, Properties properties, Optional<ImportedConfig> config) {
+    public PharosHealthIndicator(Pharos pharos, Properties properties, Optional<ImportedConfig> config) {
         this.config = config;
-        this.client = client;
+        this.pharos = pharos;
         this.properties = properties;
     }
 
@@ -47,15 +46,13 @@ public final class PharosHealthIndicator implements HealthIndicator {
         Health.Builder health = Health.up()
                 .withDetail(
                         "endpoints",
-                        client.endpoints().stream().map(String::valueOf).toList());
-        try {
-            client.kv().withTimeout(properties.timeout()).get("health");
-        } catch (CallFailedException failure) {
-            // As for "etcdctl endpoint health", a cluster that denies permission for this key is healthy.
-            if (!failure.is(EtcdError.PERMISSION_DENIED)) {
-                health.status(new Status(properties.failureStatus().toUpperCase(Locale.ROOT)))
-                        .withDetail("error", String.valueOf(failure.getMessage()));
-            }
+                        pharos.client().endpoints().stream()
+                                .map(String::valueOf)
+                                .toList());
+        PharosHealth status = pharos.health(properties.timeout());
+        if (!status.isHealthy()) {
+            health.status(new Status(properties.failureStatus().toUpperCase(Locale.ROOT)))
+                    .withDetail("error", status.toString());
         }
         config.flatMap(ImportedConfig::problem).ifPresent(problem -> health.withDetail("config", problem));
         return health.build();

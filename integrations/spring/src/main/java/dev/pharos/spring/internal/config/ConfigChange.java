@@ -95,8 +95,7 @@ final class ConfigChange {
 
     private String singleKey(ConfigScope scope, String property) {
         return changedKeys.stream()
-                .filter(key ->
-                        key.startsWith(scope.singles()) && scope.propertyOf(key).equals(property))
+                .filter(key -> scope.isSingle(key) && scope.propertyOf(key).equals(property))
                 .findFirst()
                 .orElse(scope.singles() + property.replace('.', '/'));
     }

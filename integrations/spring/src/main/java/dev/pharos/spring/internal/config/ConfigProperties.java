@@ -11,9 +11,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param enabled Whether to import configuration if spring.config.import requests it.
  * @param prefix Prefix of the configuration keys.
  * @param home Site in which the configuration is written. Other sites read their own copy. Requires pharos.site.
- * @param name Name of this application's configuration. Defaults to spring.application.name.
+ * @param name Name of this application's configuration. Defaults to the name of the application.
  * @param defaultContext Name of the configuration that all applications share.
- * @param profileSeparator Separator between the name and the profile in the prefix of individual keys.
  * @param format Format of the key that data-key names. Files are recognised by their extension.
  * @param dataKey Name of the key that contains a whole document, if the format is yaml or properties.
  */
@@ -24,7 +23,7 @@ public record ConfigProperties(
         @Nullable String home,
         @Nullable String name,
         @DefaultValue("application") String defaultContext,
-        @DefaultValue(",") String profileSeparator,
+
         @DefaultValue("key-value") Format format,
         @DefaultValue("data") String dataKey,
         @DefaultValue Watch watch) {
@@ -33,12 +32,9 @@ public record ConfigProperties(
      * Properties that apply at startup.
      *
      * @param timeout How long the first import waits for servers that are slow to respond.
-     * @param cacheDir Directory that caches the last valid configuration. Defaults to ~/.pharos/config. An empty value
-     *     disables the cache.
      */
     @ConfigurationProperties("pharos.config")
-    public record Start(
-            @DefaultValue("30s") Duration timeout, @Nullable String cacheDir) {}
+    public record Start(@DefaultValue("30s") Duration timeout) {}
 
     /** The formats of Spring Cloud Consul. {@code KEY_VALUE} and {@code FILES} both read individual keys and files. */
     public enum Format {

@@ -107,8 +107,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
             config.follower()
                     .start(
                             refresh,
-                            new ConfigKeys(config.properties().prefix()),
-                            config.application(),
+                            new ConfigKeys(config.properties().prefix(), config.reportingName()),
                             config.properties().watch().delay());
         } else {
             config.onRefresh(() -> config.follower().poll(refresh::check));

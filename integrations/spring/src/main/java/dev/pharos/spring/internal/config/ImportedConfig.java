@@ -78,6 +78,11 @@ public final class ImportedConfig implements AutoCloseable {
         return application;
     }
 
+    /** An application may read a configuration of another name, but can report only under its own. */
+    String reportingName() {
+        return client.application().orElse(application);
+    }
+
     Set<ConfigScope> scopes() {
         return sourceNames.keySet();
     }
@@ -146,7 +151,10 @@ public final class ImportedConfig implements AutoCloseable {
 
     /** Returns whether no link has completed a copy of any of these scopes of another site. */
     boolean lacksCopy(List<ConfigScope> scopes) {
-        if (scopes.get(0).layout().equals(new ConfigKeys(properties.prefix()))) {
+        if (scopes.get(0)
+                .layout()
+                .withApplication(application)
+                .equals(new ConfigKeys(properties.prefix(), application))) {
             return false;
         }
         Map<String, Bytes> values = new HashMap<>();
@@ -158,7 +166,7 @@ public final class ImportedConfig implements AutoCloseable {
                 .filter(SiteLink::isUsable)
                 .map(link -> new SiteKeys(link.site()).copyPrefix() + link.prefix())
                 .toList();
-        return scopes.stream().noneMatch(scope -> copies.stream().anyMatch((scope.prefix() + "/")::startsWith));
+        return scopes.stream().noneMatch(scope -> copies.stream().anyMatch(scope.prefix()::startsWith));
     }
 
     /** Spring Cloud replaces sources by name and never removes one, so a deleted document becomes an empty source. */
@@ -199,7 +207,7 @@ public final class ImportedConfig implements AutoCloseable {
                         key,
                         entry.value(),
                         ConfigFormat.valueOf(properties.format().name())));
-            } else if (key.startsWith(scope.singles()) && !key.endsWith("/")) {
+            } else if (scope.isSingle(key) && !key.endsWith("/")) {
                 singleKeys.put(scope.propertyOf(key), entry.value().toUtf8());
             }
         });

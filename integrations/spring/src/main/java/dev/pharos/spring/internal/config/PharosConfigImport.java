@@ -3,11 +3,11 @@ package dev.pharos.spring.internal.config;
 import dev.pharos.client.Client;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.internal.config.InvalidConfigException;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.recipes.internal.config.ConfigFollower;
 import dev.pharos.recipes.internal.config.ConfigScope;
+import dev.pharos.recipes.internal.config.DiskCache;
 import dev.pharos.spring.internal.connection.ClientFactory;
 import dev.pharos.spring.internal.connection.PharosProperties;
 import dev.pharos.spring.internal.connection.PharosStartupException;
@@ -97,38 +97,28 @@ final class PharosConfigImport extends ConfigDataResource {
             ConfigurableBootstrapContext bootstrap = context.getBootstrapContext();
             bootstrap.registerIfAbsent(ClientFactory.class, registry -> new ClientFactory());
             ConfigProperties.Start start = binder.bindOrCreate("pharos.config", ConfigProperties.Start.class);
-            String application = StringUtils.hasText(properties.name())
-                    ? properties.name()
-                    : binder.bind("spring.application.name", String.class).orElseGet(properties::defaultContext);
-            ConfigKeys layout = new ConfigKeys(copyPrefix(properties.home(), connection.site()) + properties.prefix());
+            String root = copyPrefix(properties.home(), connection.site()) + properties.prefix();
             bootstrap.registerIfAbsent(ImportedConfig.class, registry -> {
-                Client client = clientFactory(registry).create(connection, ClientMetrics.NONE);
-                Optional<Path> copy = copyFile(start, connection, application, List.of(layout, profiles.getAccepted()));
+                Client client = clientFactory(registry).create(connection, binder, ClientMetrics.NONE);
+                String application = StringUtils.hasText(properties.name())
+                        ? properties.name()
+                        : client.application().orElseGet(properties::defaultContext);
+                Optional<Path> copy = connection
+                        .cacheDirectory()
+                        .map(directory -> DiskCache.pathOf(
+                                directory, client, application, List.of(root, profiles.getAccepted())));
                 ImportedConfig config =
                         new ImportedConfig(client, new ConfigFollower(client, copy), properties, application);
                 clientFactory(registry).onFailedStart(config::onFailedStart);
                 return config;
             });
-            List<ConfigScope> scopes = ConfigScope.all(
-                    layout,
-                    names(location, properties, application),
-                    profiles.getAccepted(),
-                    properties.profileSeparator());
+            ImportedConfig imported = Objects.requireNonNull(bootstrap.get(ImportedConfig.class));
+            List<ConfigScope> scopes =
+                    ConfigScope.all(root, names(location, properties, imported.application()), profiles.getAccepted());
             if (!location.isOptional()) {
-                Objects.requireNonNull(bootstrap.get(ImportedConfig.class)).announce(scopes);
+                imported.announce(scopes);
             }
             return List.of(new PharosConfigImport(scopes, location.isOptional(), start.timeout()));
-        }
-
-        private static Optional<Path> copyFile(
-                ConfigProperties.Start start, PharosProperties connection, String application, Object variant) {
-            return connection.embedded().enabled() || "".equals(start.cacheDir())
-                    ? Optional.empty()
-                    : Optional.of(ConfigFollower.copyFile(
-                            Optional.ofNullable(start.cacheDir()).map(Path::of),
-                            application,
-                            connection.endpoints(),
-                            connection.namespace() + " " + variant));
         }
 
         private static String copyPrefix(@Nullable String home, @Nullable String site) {
@@ -152,7 +142,7 @@ final class PharosConfigImport extends ConfigDataResource {
         private static List<String> names(
                 ConfigDataLocation location, ConfigProperties properties, String application) {
             String name = location.getNonPrefixedValue(SCHEME);
-            if (name.contains(":") || name.startsWith("/")) {
+            if (name.contains(":") || name.contains("/")) {
                 throw new PharosStartupException(
                         "spring.config.import=" + location + " must not contain an address or a path.",
                         "Use pharos: or pharos:NAME. Set the address in pharos.endpoints, and the key prefix in"
@@ -222,7 +212,8 @@ final class PharosConfigImport extends ConfigDataResource {
                                             + " correct pharos.endpoints. On a slow machine, raise"
                                             + " pharos.config.timeout. In a test, use @PharosTest or set"
                                             + " pharos.enabled=false."
-                                    : "Check pharos.auth.*, and ensure that the user can read these prefixes.",
+                                    : "Check PHAROS_CREDENTIALS, and ensure that the application can read"
+                                            + " these prefixes.",
                             failure);
                 }
                 log.warn(problem + ". The import is optional, so the application starts WITHOUT this configuration.");

@@ -3,6 +3,7 @@ package dev.pharos.spring.internal.connection;
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.metrics.ClientMetrics;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,8 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplicationRunListener;
 import org.springframework.boot.bootstrap.BootstrapRegistry;
 import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Creates the clients of one application, and starts its embedded server for the first of them. It lives in the
@@ -31,7 +34,7 @@ public final class ClientFactory implements AutoCloseable {
      *
      * @throws PharosStartupException if a property is invalid, or the embedded server can't start
      */
-    public synchronized Client create(PharosProperties properties, ClientMetrics metrics) {
+    public synchronized Client create(PharosProperties properties, Binder binder, ClientMetrics metrics) {
         try {
             ClientBuilder builder =
                     Client.builder().callTimeout(properties.callTimeout()).metrics(metrics);
@@ -39,17 +42,23 @@ public final class ClientFactory implements AutoCloseable {
                 builder.endpoints(List.of(embeddedServer(properties.embedded()).url()));
             } else {
                 builder.endpoints(properties.endpoints());
+                if (StringUtils.hasText(properties.credentials())) {
+                    builder.credentialsFile(Path.of(properties.credentials()));
+                } else if (properties.endpoints().isEmpty()) {
+                    builder.endpoints(List.of("http://localhost:2379"));
+                }
                 properties.tls().toOptions().ifPresent(builder::tls);
                 properties.auth().toCredentials().ifPresent(builder::credentials);
             }
             Optional.ofNullable(properties.namespace()).ifPresent(builder::namespace);
+            properties.applicationName(binder).ifPresent(builder::application);
             Client client = builder.build();
             clients.add(client);
             return client;
         } catch (IllegalArgumentException invalid) {
             throw new PharosStartupException(
                     "The Pharos connection settings are invalid: " + invalid.getMessage(),
-                    "Correct pharos.endpoints, pharos.tls.* or pharos.auth.*.",
+                    "Correct PHAROS_CREDENTIALS, pharos.application, pharos.endpoints, pharos.tls.* or pharos.auth.*.",
                     invalid);
         }
     }

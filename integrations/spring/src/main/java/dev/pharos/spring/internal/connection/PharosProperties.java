@@ -2,12 +2,15 @@ package dev.pharos.spring.internal.connection;
 
 import dev.pharos.client.Credentials;
 import dev.pharos.client.TlsOptions;
+import dev.pharos.recipes.internal.config.DiskCache;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.StringUtils;
 
@@ -15,7 +18,13 @@ import org.springframework.util.StringUtils;
  * How the application connects to Pharos.
  *
  * @param enabled Whether to enable the Pharos integration.
- * @param endpoints Client URLs of the members, or of an agent.
+ * @param application Name of the application that owns the locks and elections. Defaults to spring.application.name.
+ * @param credentials Path of the credentials file, usually from PHAROS_CREDENTIALS. Other properties override its
+ *     fields.
+ * @param endpoints Client URLs of the members, or of an agent. Defaults to those in the credentials file, or else to
+ *     http://localhost:2379.
+ * @param cacheDir Directory that caches services and configuration, so that the application can start during an outage.
+ *     Defaults to ~/.pharos/cache. An empty value disables the caches.
  * @param namespace Prefix that is added to all keys, to separate environments that share a cluster.
  * @param site Name of the site that the application runs in, if there are several.
  * @param callTimeout Timeout of one call, including failover to other members.
@@ -24,7 +33,10 @@ import org.springframework.util.StringUtils;
 @ConfigurationProperties("pharos")
 public record PharosProperties(
         @DefaultValue("true") boolean enabled,
-        @DefaultValue("http://localhost:2379") List<String> endpoints,
+        @Nullable String application,
+        @Nullable String credentials,
+        @DefaultValue List<String> endpoints,
+        @Nullable String cacheDir,
         @Nullable String namespace,
         @Nullable String site,
         @DefaultValue("5s") Duration callTimeout,
@@ -32,6 +44,23 @@ public record PharosProperties(
         @DefaultValue Tls tls,
         @DefaultValue Auth auth,
         @DefaultValue Embedded embedded) {
+
+    /** An embedded server starts with the application, so there is nothing to cache for. */
+    public Optional<Path> cacheDirectory() {
+        if (embedded.enabled()) {
+            return Optional.empty();
+        }
+        return cacheDir == null ? DiskCache.defaultRoot() : Tls.path(cacheDir);
+    }
+
+    /** Returns the name of the application, unless only the credentials file knows it. */
+    public Optional<String> applicationName(Binder binder) {
+        return Stream.of(
+                        application,
+                        binder.bind("spring.application.name", String.class).orElse(""))
+                .filter(StringUtils::hasText)
+                .findFirst();
+    }
 
     /**
      * The files for https endpoints, in PEM format.

@@ -161,7 +161,6 @@ public final class PharosDiscoveryClient
      * @param order Order among the application's discovery clients. If several clients have instances of a service,
      *     the client with the lowest order is used.
      * @param timeout How long the first lookup of a service, and the registration at startup, wait for the registry.
-     * @param cacheDir Directory that caches the known instances, so that the application can start during an outage.
      * @param loadBalancer Whether Pharos chooses among the instances, instead of Spring Cloud's round robin.
      */
     @ConfigurationProperties("pharos.discovery")
@@ -169,6 +168,6 @@ public final class PharosDiscoveryClient
             @DefaultValue("true") boolean enabled,
             @DefaultValue("-100") int order,
             @DefaultValue("5s") Duration timeout,
-            @Nullable String cacheDir,
+
             @DefaultValue("true") boolean loadBalancer) {}
 }
