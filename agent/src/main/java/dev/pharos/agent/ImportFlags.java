@@ -36,6 +36,10 @@ final class ImportFlags {
     @Nullable
     List<String> prefixes;
 
+    @Option(names = "--import-credentials", paramLabel = "SITE=FILE", description = "credentials file for the site")
+    @Nullable
+    List<String> credentials;
+
     @Option(names = "--import-user", paramLabel = "SITE=NAME", description = "user for logging in to the site")
     @Nullable
     List<String> users;
@@ -99,6 +103,7 @@ final class ImportFlags {
                 "--import-" + flag,
                 values,
                 (site, value) -> of(site, connections, flag).put(flag, value));
+        addFlag.accept("credentials", credentials);
         addFlag.accept("user", users);
         addFlag.accept("password-file", passwordFiles);
         addFlag.accept("token-file", tokenFiles);

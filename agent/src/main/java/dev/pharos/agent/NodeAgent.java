@@ -108,8 +108,9 @@ final class NodeAgent {
                 .orElse(InetAddress.getLoopbackAddress());
         DnsResponder responder = new DnsResponder(zones, options.dns(), ownAddress, metrics);
 
+        // It ends with its client. Closing it would deregister the instances, which must outlast a restart.
         DiscoveryClient discovery =
-                own(DiscoveryClient.of(client, DiscoveryOptions.defaults().withKeys(keys)));
+                DiscoveryClient.of(client, DiscoveryOptions.defaults().withKeys(keys));
         String host = options.advertiseHost != null
                 ? options.advertiseHost
                 : discovery.advertisedAddress().host();

@@ -6,6 +6,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
@@ -45,9 +46,14 @@ class DnsTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        cluster = LocalCluster.start(folder.resolve("dc1"));
+        cluster = LocalCluster.start(folder.resolve("dc1"), "--bcrypt-cost=4");
         remote = LocalCluster.start(folder.resolve("dc2"));
-        client = Client.connect(cluster.endpoint());
+        Map<Grant, List<String>> grants = Map.of(
+                Grant.IMPORTS, List.of("dc2"),
+                Grant.READS, List.of("/skydns/"),
+                Grant.KEYS, List.of("/skydns/org/example/svc/", "/skydns.publishers/"));
+        String credentials = TestAgent.addApplication(folder, cluster.endpoint(), "agent", grants);
+        client = TestAgent.operator(cluster.endpoint());
         register(
                 "orders/instances/a",
                 "{host:'10.0.0.1',ports:{http:80,grpc:90},zone:'eu-1a',version:'2.1',"
@@ -66,6 +72,7 @@ class DnsTest {
         dns = TestAgent.in(folder);
         agent = dns.start(
                 cluster.endpoint(),
+                credentials,
                 "--dns-domain=pharos,consul",
                 "--site=dc1",
                 "--import=dc2=" + remote.endpoint(),
@@ -210,7 +217,7 @@ class DnsTest {
             assertThat(whole.getHeader().getFlag(Flags.TC)).isFalse();
             assertThat(whole.getSection(Section.ANSWER)).hasSize(500);
         }
-        client.kv().put("discovery/big/settings", "{guard:'off'}");
+        client.kv().put("discovery/big/settings", "{'self-preservation':'off'}");
         client.kv().delete(Delete.prefix("discovery/big/instances/"));
         dns.awaitAnswer("big.service.pharos", Type.AAAA, "NXDOMAIN");
     }

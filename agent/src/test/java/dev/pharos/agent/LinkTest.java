@@ -20,6 +20,7 @@ import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.testkit.tls.TestCertificate;
 import dev.pharos.testservers.FaultInjectingProxy;
+import dev.pharos.testservers.TestApplications;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,11 +51,13 @@ final class LinkTest {
     private TestSite a;
     private TestSite b;
     private FaultInjectingProxy line;
+    private String credentials;
 
     @BeforeEach
     void start() throws InterruptedException {
         a = TestSite.embedded(folder, "a");
         b = TestSite.embedded(folder, "b", "--quota-backend-bytes=8000000", "--bcrypt-cost=4");
+        credentials = b.addImporter("agent", "a");
         line = FaultInjectingProxy.forServer(a.endpoints());
     }
 
@@ -66,9 +69,8 @@ final class LinkTest {
     }
 
     private TestAgent link(String... flags) throws IOException {
-        return b.startAgent(
-                Stream.concat(Stream.of("--import=a=" + line.endpoint(), "--import-prefix=a=config/"), Stream.of(flags))
-                        .toArray(String[]::new));
+        Stream<String> usual = Stream.of(credentials, "--import=a=" + line.endpoint(), "--import-prefix=a=config/");
+        return b.startAgent(Stream.concat(usual, Stream.of(flags)).toArray(String[]::new));
     }
 
     private List<String> changesOf(String prefix, long after) {
@@ -135,6 +137,21 @@ final class LinkTest {
         }
         assertThatThrownBy(() -> b.put("sites/a/config/x", "")).hasMessageContaining("change the originals in site a");
         b.put("sites/other/x", "");
+    }
+
+    @Test
+    void an_agent_of_another_application_replaces_the_leases_that_it_may_not_renew() throws IOException {
+        link();
+        b.awaitState("a", SERVICES, State.CURRENT);
+        b.stopAgents();
+        String marker = new SiteKeys("a").usableKey(SERVICES);
+        long lease = b.client.kv().get(marker).orElseThrow().lease();
+
+        credentials = b.addImporter("successor", "a");
+        link();
+
+        await(() -> assertThat(b.client.kv().get(marker).orElseThrow().lease()).isNotEqualTo(lease));
+        b.awaitState("a", SERVICES, State.CURRENT);
     }
 
     @Test
@@ -252,7 +269,7 @@ final class LinkTest {
         a.restore();
         a.put("config/colour", "wrong");
 
-        b.startAgent("--import=a=" + a.endpoints(), "--import-prefix=a=config/");
+        b.startAgent(credentials, "--import=a=" + a.endpoints(), "--import-prefix=a=config/");
 
         b.awaitProblem("a", CONFIG, "two sources have the name a");
     }
@@ -345,13 +362,17 @@ final class LinkTest {
         try (TestSite other = TestSite.embedded(folder, "other")) {
             other.put("config/colour", "wrong");
             a.put("config/colour", "red");
-            link("--import=self=" + b.endpoints(), "--import=both=" + a.endpoints() + "," + other.endpoints());
+            credentials = b.addImporter("agent", "self", "both");
+            link(
+                    "--import=self=" + b.endpoints(),
+                    "--import-user=self=agent:" + TestApplications.passwordOf("agent"),
+                    "--import=both=" + a.endpoints() + "," + other.endpoints());
             b.awaitProblem("self", SERVICES, "a site cannot import itself");
             b.awaitProblem("both", SERVICES, "belong to different clusters");
             b.awaitCopy(a, CONFIG);
             b.stopAgents();
 
-            b.startAgent("--import=a=" + other.endpoints(), "--import-prefix=a=config/");
+            b.startAgent(credentials, "--import=a=" + other.endpoints(), "--import-prefix=a=config/");
 
             b.awaitProblem("a", CONFIG, "two sources have the name a");
             assertThat(b.read("sites/a/config/")).containsEntry("colour", "red");
@@ -423,7 +444,8 @@ final class LinkTest {
     void a_link_that_falls_behind_compares_the_states_instead_of_replaying_each_change() throws IOException {
         a.export("busy");
         try (FaultInjectingProxy slow = FaultInjectingProxy.forServer(b.endpoints());
-                AgentLifecycle agent = b.newAgent().start(slow.endpoint(), "--site=b", "--import=a=" + a.endpoints())) {
+                AgentLifecycle agent =
+                        b.newAgent().start(slow.endpoint(), credentials, "--site=b", "--import=a=" + a.endpoints())) {
             b.awaitState("a", SERVICES, State.CURRENT);
             slow.delay(() -> Duration.ofMillis(100));
             // Each of the deletions needs a round trip to the link's own cluster: more than three minutes in all.
@@ -471,6 +493,7 @@ final class LinkTest {
                     """.formatted(etcdctl))).contains("Authentication Enabled");
 
             b.startAgent(
+                    b.addImporter("agent", "e"),
                     "--import=e=" + url,
                     "--import-prefix=e=config/",
                     "--import-user=e=b",

@@ -6,6 +6,7 @@ import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,11 +23,13 @@ final class OnDemandTest {
     @Test
     void only_the_services_that_were_asked_for_are_followed_and_kept(@TempDir Path folder) throws Exception {
         TestAgent agent = TestAgent.in(folder);
-        try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"), "--unsafe-no-fsync");
-                Client client = Client.connect(cluster.endpoint())) {
+        try (LocalCluster cluster =
+                        LocalCluster.start(folder.resolve("server"), "--unsafe-no-fsync", "--bcrypt-cost=4");
+                Client client = TestAgent.operator(cluster.endpoint())) {
+            String credentials = TestAgent.addApplication(folder, cluster.endpoint(), "agent", Map.of());
             client.kv().put("discovery/orders/instances/a", INSTANCE.formatted(1));
             client.kv().put("discovery/unasked/instances/a", INSTANCE.formatted(2));
-            AgentLifecycle first = agent.start(cluster.endpoint(), "--copy-up-to=2");
+            AgentLifecycle first = agent.start(cluster.endpoint(), credentials, "--copy-up-to=2");
             try (first) {
                 agent.awaitAnswer("far.node.pharos", Type.A, "10.0.0.1", "10.0.0.2");
 
@@ -39,14 +42,14 @@ final class OnDemandTest {
             }
             cluster.member(0).stop();
 
-            AgentLifecycle second = agent.start(cluster.endpoint(), "--copy-up-to=2");
+            AgentLifecycle second = agent.start(cluster.endpoint(), credentials, "--copy-up-to=2");
             try (second) {
                 agent.awaitAnswer("blue.orders.service.pharos", Type.A, "10.0.0.1", "10.0.0.4");
                 assertThat(agent.lookUp("unasked.service.pharos", Type.A)).containsExactly("SERVFAIL");
             }
 
             cluster.member(0).start();
-            AgentLifecycle third = agent.start(cluster.endpoint());
+            AgentLifecycle third = agent.start(cluster.endpoint(), credentials);
             try (third) {
                 agent.awaitAnswer(
                         "far.node.pharos", Type.A, "10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5");

@@ -7,7 +7,10 @@ import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
+import dev.pharos.formats.internal.ApplicationRole.Preset;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testservers.TestApplications;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;
 import java.io.IOException;
@@ -33,14 +36,17 @@ import org.xbill.DNS.Type;
 class RegistrationTest {
     private static LocalCluster cluster;
     private static Client client;
+    private static String credentials;
 
     @TempDir
     private Path folder;
 
     @BeforeAll
     static void start(@TempDir Path data) throws InterruptedException {
-        cluster = LocalCluster.start(data);
-        client = Client.connect(cluster.endpoint());
+        cluster = LocalCluster.start(data.resolve("server"), "--bcrypt-cost=4");
+        credentials = TestAgent.addApplication(
+                data, cluster.endpoint(), "agent", Map.of(Grant.REGISTERS, List.of("legacy", "steady")));
+        client = TestAgent.operator(cluster.endpoint());
     }
 
     @AfterAll
@@ -68,7 +74,7 @@ class RegistrationTest {
         ServerSocket program = program();
         String definition = "name: legacy\nport: %d\nversion: 1.10\ntags: [%%s]\n".formatted(program.getLocalPort())
                 + "checks: [{tcp: '127.0.0.1:%d', interval: 100ms}]".formatted(program.getLocalPort());
-        AgentLifecycle running = agent.start(cluster.endpoint());
+        AgentLifecycle running = agent.start(cluster.endpoint(), credentials);
         Watcher watcher = record("legacy", values);
         try (program;
                 running;
@@ -117,7 +123,7 @@ class RegistrationTest {
                 "ftp",
                 "[".repeat(60_000),
                 "neither YAML nor JSON");
-        AgentLifecycle running = agent.start(cluster.endpoint());
+        AgentLifecycle running = agent.start(cluster.endpoint(), credentials);
         try (running) {
             for (Map.Entry<String, String> rejection : rejections.entrySet()) {
                 agent.define(rejection.getKey().hashCode() + ".yaml", rejection.getKey());
@@ -131,8 +137,11 @@ class RegistrationTest {
     void programs_stay_registered_and_up_through_a_kill_and_a_restart_of_the_agent() throws Exception {
         TestAgent agent = TestAgent.in(folder);
         List<String> values = new CopyOnWriteArrayList<>();
-        ApiClient consul = ApiClient.consul();
-        Process process = agent.startProcess(cluster.endpoint(), consul.flag());
+        try (TestApplications applications = TestApplications.secure(cluster.endpoint())) {
+            applications.add("steady", Preset.SERVICE, Map.of());
+        }
+        ApiClient consul = ApiClient.consul().as("steady:" + TestApplications.passwordOf("steady"));
+        Process process = agent.startProcess(cluster.endpoint(), credentials, consul.flag());
         Watcher watcher = record("steady", values);
         try (watcher;
                 ServerSocket program = program()) {
@@ -146,11 +155,11 @@ class RegistrationTest {
             assertThat(folder.resolve("log")).content().contains("another agent uses");
 
             process.destroyForcibly().waitFor();
-            process = agent.startProcess(cluster.endpoint(), consul.flag());
+            process = agent.startProcess(cluster.endpoint(), credentials, consul.flag());
             TestAgent.await(() -> assertThat(values).hasSize(4));
             process.destroy();
             process.waitFor();
-            process = agent.startProcess(cluster.endpoint(), consul.flag());
+            process = agent.startProcess(cluster.endpoint(), credentials, consul.flag());
             TestAgent.await(() -> assertThat(values).hasSize(6));
             assertThat(values).allMatch(value -> value.contains("\"status\":\"up\""));
 

@@ -3,9 +3,14 @@ package dev.pharos.agent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.client.Client;
+import dev.pharos.client.Credentials;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
+import dev.pharos.formats.internal.ApplicationRole.Preset;
 import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testkit.selection.Prerequisites;
+import dev.pharos.testservers.TestApplications;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -43,6 +49,23 @@ record TestAgent(Path folder, int dnsPort, int httpPort, int etcdPort) {
     static TestAgent in(Path folder) throws IOException {
         Files.createDirectories(folder.resolve("services.d"));
         return new TestAgent(folder, FreePort.nextWithUdp(), FreePort.next(), FreePort.next());
+    }
+
+    /** Secures a cluster, and adds an application for agents. Returns the flag with its credentials. */
+    static String addApplication(Path folder, String endpoint, String name, Map<Grant, List<String>> grants) {
+        try (TestApplications applications = TestApplications.secure(endpoint)) {
+            applications.add(name, Preset.AGENT, grants);
+        }
+        return "--credentials=" + TestApplications.credentials(folder, name, endpoint);
+    }
+
+    /** Returns a client of root. */
+    static Client operator(String... endpoints) {
+        String root = TestApplications.ROOT;
+        return Client.builder()
+                .endpoints(List.of(endpoints))
+                .credentials(new Credentials.UserPassword(root, TestApplications.passwordOf(root)))
+                .build();
     }
 
     static InetSocketAddress loopback(int port) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.server.embedded.LocalCluster;
@@ -48,7 +49,7 @@ final class TestSite implements AutoCloseable {
         this.stop = stop;
         this.start = start;
         this.closeCluster = closeCluster;
-        this.client = Client.connect(endpoints.toArray(String[]::new));
+        this.client = TestAgent.operator(endpoints.toArray(String[]::new));
     }
 
     /** Starts a site with one member in this JVM. */
@@ -84,6 +85,11 @@ final class TestSite implements AutoCloseable {
 
     TestAgent newAgent() throws IOException {
         return TestAgent.in(Files.createTempDirectory(folder, "agent"));
+    }
+
+    /** Secures this site, and adds an application that imports some sites. Returns the flag with its credentials. */
+    String addImporter(String application, String... sites) {
+        return TestAgent.addApplication(folder, endpoints.get(0), application, Map.of(Grant.IMPORTS, List.of(sites)));
     }
 
     TestAgent startAgent(String... flags) throws IOException {

@@ -1,6 +1,8 @@
 package dev.pharos.agent.compat;
 
 import dev.pharos.client.Client;
+import dev.pharos.formats.internal.ApplicationKeys;
+import dev.pharos.formats.internal.ApplicationRole;
 import dev.pharos.runtime.http.HttpService.Request;
 import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.value.Bytes;
@@ -28,22 +30,22 @@ public record User(String name, String token, Client client, Permissions permiss
     /** Rejects the request unless the user may read all keys with this prefix. */
     public void requireRead(String prefix) {
         if (!permissions.mayRead(prefix)) {
-            throw denied("read " + prefix, "--reads " + prefix);
+            throw denied("read " + prefix, KeyRange.prefix(Bytes.fromUtf8(prefix)), false);
         }
     }
 
     /** Rejects the request unless the user may write these keys. */
     public void requireWrite(KeyRange keys) {
         if (!permissions.mayWrite(keys)) {
-            throw denied("write " + keys.key().toUtf8(), "--keys " + keys.key().toUtf8() + ", or a shorter prefix");
+            throw denied("write " + keys.key().toUtf8(), keys, true);
         }
     }
 
-    private HttpStatusException denied(String what, String flags) {
+    private HttpStatusException denied(String what, KeyRange keys, boolean writes) {
         return new HttpStatusException(
                 403,
-                "Permission denied: the user " + name + " may not " + what + "; to allow it, run pharos services grant "
-                        + name + " " + flags);
+                "Permission denied: the user " + name + " may not " + what + "; "
+                        + ApplicationRole.remedy(ApplicationKeys.nameOfUser(name), keys, writes));
     }
 
     /** Leaves out the password. */

@@ -1,5 +1,6 @@
 package dev.pharos.agent.sites;
 
+import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.wire.value.Bytes;
@@ -17,7 +18,8 @@ import java.util.List;
  */
 public record LinkOptions(
         SiteKeys site, DiscoveryKeys registry, String prefix, Duration maxStale, long maxBytes, String agent) {
-    private static final List<String> COORDINATION = List.of("locks/", "elections/", "queues/");
+    private static final List<String> COORDINATION =
+            List.of("locks/", "elections/", "queues/", ApplicationKeys.APPS, ApplicationKeys.SHARED);
 
     /**
      * Validates the prefix.
@@ -34,7 +36,12 @@ public record LinkOptions(
                     prefix,
                     List.of(registry.rootPrefix(), registry.root() + "."),
                     "services are imported if they have the setting export=true");
-            reject(prefix, COORDINATION, "a copy of a lock, an election or a queue cannot provide mutual exclusion");
+            if (!prefix.matches("(apps|shared)/[^/]+/data/.*")) {
+                reject(
+                        prefix,
+                        COORDINATION,
+                        "a copy of a lock, an election or a queue cannot provide mutual exclusion");
+            }
         }
     }
 

@@ -114,7 +114,8 @@ final class LinkReporter {
                 return Optional.empty();
             }
         } catch (CallFailedException failure) {
-            if (!failure.is(EtcdError.LEASE_NOT_FOUND)) {
+            // The earlier agent may belong to another application, which then owns the lease.
+            if (!failure.is(EtcdError.LEASE_NOT_FOUND) && !failure.is(EtcdError.PERMISSION_DENIED)) {
                 throw failure;
             }
         }

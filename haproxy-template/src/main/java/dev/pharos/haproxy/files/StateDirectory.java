@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,7 +41,14 @@ public final class StateDirectory {
         StateDirectory state = new StateDirectory(directory.toAbsolutePath(), generationsKept);
         try {
             for (String inside : List.of("generations", "rejected", "registry")) {
-                Files.createDirectories(state.directory.resolve(inside));
+                // The generated files and the cached keys may contain secrets.
+                Path own = Files.createDirectories(state.directory).resolve(inside);
+                if (own.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                    Files.createDirectories(
+                            own, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                } else {
+                    Files.createDirectories(own);
+                }
             }
             return state;
         } catch (IOException failure) {

@@ -290,14 +290,14 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
             services.forEach((service, snapshot) -> {
                 ServiceSnapshot before = published.get(service);
                 if (before == null) {
-                    acks.add(keys.consumerAckPrefix(service), snapshot);
+                    acks.add(acks.prefixOf(keys, service), snapshot);
                 } else {
-                    acks.onChange(keys.consumerAckPrefix(service), before, snapshot);
+                    acks.onChange(acks.prefixOf(keys, service), before, snapshot);
                 }
             });
             published.keySet().stream()
                     .filter(service -> !services.containsKey(service))
-                    .forEach(service -> acks.remove(keys.consumerAckPrefix(service)));
+                    .forEach(service -> acks.remove(acks.prefixOf(keys, service)));
             published = Map.copyOf(services);
         }
 

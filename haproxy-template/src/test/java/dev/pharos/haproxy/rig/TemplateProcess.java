@@ -1,11 +1,16 @@
 package dev.pharos.haproxy.rig;
 
+import dev.pharos.client.Client;
+import dev.pharos.client.Credentials;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
+import dev.pharos.formats.internal.ApplicationRole.Preset;
 import dev.pharos.haproxy.HaproxyTemplateMain;
 import dev.pharos.haproxy.command.HaproxyTemplateCommands;
 import dev.pharos.haproxy.runtime.RunningHaproxy;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions;
 import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.testservers.TestApplications;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -16,12 +21,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Runs {@code haproxy-template} in its own process, like a user does, with a HAProxy as its child process. */
 public final class TemplateProcess implements AutoCloseable {
+    public static final String APPLICATION = "lb-1";
+
     private static final long TIMEOUT_SECONDS = 60;
 
     private final Path home;
@@ -34,6 +42,30 @@ public final class TemplateProcess implements AutoCloseable {
         this.port = port;
         this.options = options;
         this.process = process;
+    }
+
+    /**
+     * Secures a cluster, and adds or extends the proxy's application. {@code pharos apps} would grant it the calls of
+     * each service that an application may register.
+     */
+    public static void allow(String endpoint, Map<Grant, List<String>> grants) {
+        try (TestApplications applications = TestApplications.secure(endpoint)) {
+            applications.add(APPLICATION, Preset.HAPROXY_TEMPLATE, grants);
+        }
+    }
+
+    /** Writes the proxy's credentials into a folder, and returns their flag. They also work without authentication. */
+    public static String credentials(Path folder, String endpoint) {
+        return "--credentials=" + TestApplications.credentials(folder, APPLICATION, endpoint);
+    }
+
+    /** Returns a client of root. */
+    public static Client operator(String... endpoints) {
+        String root = TestApplications.ROOT;
+        return Client.builder()
+                .endpoints(List.of(endpoints))
+                .credentials(new Credentials.UserPassword(root, TestApplications.passwordOf(root)))
+                .build();
     }
 
     /**
@@ -50,7 +82,7 @@ public final class TemplateProcess implements AutoCloseable {
             stats = FreePort.next();
         }
         List<String> options = List.of(
-                "--endpoints=" + endpoint,
+                credentials(home.resolveSibling("credentials"), endpoint),
                 "--home=" + home,
                 "--state=" + state(home),
                 "--check=" + RealHaproxy.program() + " -c -f {file}",

@@ -8,6 +8,7 @@ import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceOverride;
@@ -65,6 +66,7 @@ final class FollowTest {
     private static LocalCluster cluster;
     private static Path template;
     private static TemplateProcess process;
+    private static Client operator;
     private static DiscoveryClient discovery;
 
     private final TestWebServer a = TestWebServer.start("a");
@@ -74,8 +76,10 @@ final class FollowTest {
     @BeforeAll
     static void start() throws IOException, InterruptedException {
         RealHaproxy.program();
-        cluster = LocalCluster.start(folder.resolve("server"));
-        discovery = DiscoveryClient.connect(cluster.endpoint());
+        cluster = LocalCluster.start(folder.resolve("server"), "--bcrypt-cost=4");
+        TemplateProcess.allow(cluster.endpoint(), Map.of(Grant.CALLS, List.of("spoilt"), Grant.SITES, List.of("far")));
+        operator = TemplateProcess.operator(cluster.endpoint());
+        discovery = DiscoveryClient.of(operator);
         Path home = Files.createDirectory(folder.resolve("home"));
         template = Files.writeString(home.resolve("own.cfg"), TEMPLATE);
         process = TemplateProcess.start(
@@ -95,6 +99,7 @@ final class FollowTest {
         if (process != null) {
             process.close();
             discovery.close();
+            operator.close();
             cluster.close();
         }
     }
@@ -102,6 +107,8 @@ final class FollowTest {
     @BeforeEach
     void name(TestInfo test) {
         service = "s" + test.getTestMethod().orElseThrow().getName().hashCode();
+        TemplateProcess.allow(
+                cluster.endpoint(), Map.of(Grant.CALLS, List.of(service, service + "-a", service + "-other")));
     }
 
     @AfterEach
@@ -169,7 +176,7 @@ final class FollowTest {
         SiteKeys site = new SiteKeys("far");
         SiteLink.Confirmation now = new SiteLink.Confirmation(Instant.now(), 7, Duration.ZERO);
         String report = new SiteLink.Report("box", "", Duration.ofMinutes(10), Optional.of(now), "", "").encode();
-        try (Client client = Client.connect(cluster.endpoint());
+        try (Client client = TemplateProcess.operator(cluster.endpoint());
                 DiscoveryClient far = DiscoveryClient.of(
                         client, DiscoveryOptions.defaults().withKeys(site.copyOf(DiscoveryKeys.defaults())));
                 Registration remote = far.register(offer(b));
@@ -452,7 +459,7 @@ final class FollowTest {
         String[] words = {
             "run",
             "--once",
-            "--endpoints=" + endpoint,
+            TemplateProcess.credentials(folder, endpoint),
             "--patience=" + patience,
             "--home=" + folder.resolve("other"),
             "--template=" + from + ":" + list,

@@ -171,7 +171,7 @@ final class OutageTest {
             process.awaitServers("pair", Set.of("a", "b"));
 
             client.kv().delete("discovery/pair/instances/a");
-            awaitAck(client, "pair", ack -> ack.holding() == 1);
+            awaitAck(client, "pair", ack -> ack.preserving() == 1);
             long drain = client.kv()
                     .put("discovery/pair/overrides/a", "{status:draining}")
                     .revision();
@@ -179,9 +179,9 @@ final class OutageTest {
             process.awaitServers("pair", Set.of("b"));
 
             client.kv().put("discovery/pair/instances/b", "{host:'127.0.0.1',ports:{http:1},status:failing}");
-            awaitAck(client, "pair", ack -> ack.holding() == 1);
+            awaitAck(client, "pair", ack -> ack.preserving() == 1);
             client.kv().put("discovery/pair/overrides/b", "{weight:0}");
-            awaitAck(client, "pair", ack -> ack.holding() == 0);
+            awaitAck(client, "pair", ack -> ack.preserving() == 0);
         }
     }
 

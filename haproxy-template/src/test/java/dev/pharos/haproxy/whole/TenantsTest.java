@@ -2,46 +2,31 @@ package dev.pharos.haproxy.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
-import dev.pharos.client.rpc.AuthRpc;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
 import dev.pharos.haproxy.rig.RealHaproxy;
 import dev.pharos.haproxy.rig.TemplateProcess;
 import dev.pharos.haproxy.rig.TestWebServer;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.wire.proto.authpb.Permission;
-import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
-import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;
-import dev.pharos.wire.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
-import dev.pharos.wire.value.Bytes;
-import dev.pharos.wire.value.KeyRange;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The proxy has no more than the grants in {@code docs/use/haproxy.md}, and one of its services is hostile. */
+/** The proxy has no more than the permissions of its preset, and one of its services is hostile. */
 @Timeout(300)
 @Tag("long")
 final class TenantsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final Pattern GRANT = Pattern.compile("`(read|readwrite)` on `([^`]+)`");
 
     @TempDir
     private Path folder;
@@ -50,18 +35,15 @@ final class TenantsTest {
     void one_service_neither_stops_nor_robs_another_and_the_status_says_why() throws Exception {
         RealHaproxy.program();
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"), "--bcrypt-cost=4");
-                Client root = connect(cluster);
+                Client root = secure(cluster, "pay");
                 TestWebServer first = TestWebServer.start("first");
                 TestWebServer moved = TestWebServer.start("moved");
                 TemplateProcess proxy = TemplateProcess.start(
-                        Files.createDirectory(folder.resolve("home")),
-                        cluster.endpoint(),
-                        "--user=lb:secret",
-                        "--publish=lb-1")) {
+                        folder.resolve("home"), cluster.endpoint(), "--publish=" + TemplateProcess.APPLICATION)) {
             root.kv().put("discovery/pay/instances/1", instance("127.0.0.1", first));
             proxy.awaitServers("pay", Set.of("first"));
             awaitValue(root, "discovery.claims/pay/name/", "");
-            awaitValue(root, "discovery.followers/pay/", "");
+            awaitValue(root, "discovery.consumers/pay/lb-1/", "");
 
             root.kv().put("discovery/orders/instances/1", instance("127.0.0.1", first));
             root.kv().put("discovery/orders/overrides/", "{}");
@@ -74,8 +56,13 @@ final class TenantsTest {
             root.kv().put("discovery/orders/instances/2", "[".repeat(60_000));
             proxy.awaitStatus("the value of its instance 2 is ignored");
             awaitValue(root, "pharos.haproxy/discovery/lb-1/status", "the value of its override 1 is ignored");
+            awaitValue(root, "pharos.haproxy/discovery/lb-1/generations/", "");
 
-            root.kv().put("discovery/pay/instances/1", "{\"host\":\"127.0.0.1\",\"status\":\"draining\"}");
+            long drain = root.kv()
+                    .put("discovery/pay/instances/1", "{\"host\":\"127.0.0.1\",\"status\":\"draining\"}")
+                    .revision();
+            // The proxy may not acknowledge orders, which is no application. That must not affect pay.
+            awaitValue(root, "discovery.consumers/pay/lb-1/", Long.toString(drain));
             proxy.awaitServers("pay", Set.of("HTTP/1.1 503 Service Unavailable"));
             root.kv().delete("discovery/pay/instances/1");
             proxy.awaitServers("pay", Set.of("HTTP/1.1 404 Not Found"));
@@ -85,8 +72,8 @@ final class TenantsTest {
     @Test
     void a_service_that_widens_its_address_to_a_port_in_use_stops_no_updates() throws Exception {
         RealHaproxy.program();
-        try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"));
-                Client client = Client.connect(cluster.endpoint());
+        try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"), "--bcrypt-cost=4");
+                Client client = secure(cluster, "pay", "orders");
                 ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 TestWebServer web = TestWebServer.start("web");
                 TemplateProcess proxy = TemplateProcess.start(folder.resolve("home"), cluster.endpoint())) {
@@ -117,34 +104,9 @@ final class TenantsTest {
     }
 
     /** Enables authentication, and returns a client of root. */
-    private static Client connect(LocalCluster cluster) throws IOException {
-        try (Client anonymous = Client.connect(cluster.endpoint())) {
-            AuthRpc auth = anonymous.rpc().auth();
-            for (String name : List.of("root", "lb")) {
-                var user = AuthUserAddRequest.newBuilder().setName(name).setPassword("secret");
-                var role = AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name);
-                auth.addUser(user.build(), TIMEOUT).join();
-                auth.addRole(AuthRoleAddRequest.newBuilder().setName(name).build(), TIMEOUT)
-                        .join();
-                auth.grantRole(role.build(), TIMEOUT).join();
-            }
-            Matcher grant = GRANT.matcher(Files.readString(Path.of("../docs/use/haproxy.md")));
-            while (grant.find()) {
-                var permission = Permission.newBuilder()
-                        .setPermType(Permission.Type.valueOf(grant.group(1).toUpperCase(Locale.ROOT)))
-                        .setKey(ByteString.copyFromUtf8(grant.group(2)))
-                        .setRangeEnd(ByteString.copyFrom(KeyRange.prefixEnd(Bytes.fromUtf8(grant.group(2)))
-                                .toByteArray()));
-                var request = AuthRoleGrantPermissionRequest.newBuilder()
-                        .setName("lb")
-                        .setPerm(permission);
-                auth.grantPermission(request.build(), TIMEOUT).join();
-            }
-            auth.enable(AuthEnableRequest.getDefaultInstance(), TIMEOUT).join();
-        }
-        return Client.builder()
-                .environment(Map.of("ETCDCTL_ENDPOINTS", cluster.endpoint(), "ETCDCTL_USER", "root:secret"))
-                .build();
+    private static Client secure(LocalCluster cluster, String... services) {
+        TemplateProcess.allow(cluster.endpoint(), Map.of(Grant.CALLS, List.of(services)));
+        return TemplateProcess.operator(cluster.endpoint());
     }
 
     @Test

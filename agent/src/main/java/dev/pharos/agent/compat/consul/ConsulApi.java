@@ -157,7 +157,7 @@ public final class ConsulApi implements HttpService.Handler {
                         + " of the Pharos recipes";
             case "txn" -> "Transactions are not supported; use ?cas, or a transaction of the etcd API";
             case "acl" ->
-                "Consul's ACLs are not supported; create a user with pharos services grant, and send"
+                "Consul's ACLs are not supported; create an application with pharos apps add, and send"
                         + " NAME:PASSWORD as the token";
             case "connect", "config", "discovery-chain", "peering", "peerings" ->
                 "Connect and its service mesh are not supported; call the instances directly, and configure TLS in"

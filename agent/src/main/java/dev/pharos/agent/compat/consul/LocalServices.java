@@ -451,7 +451,8 @@ public final class LocalServices implements AutoCloseable {
     private void save(Entry entry) throws IOException {
         JsonObject json = toJson(entry);
         json.addProperty("Token", entry.token());
-        DurableFiles.replace(fileOf(entry.key()), json.toString());
+        DurableFiles.replacePrivate(
+                fileOf(entry.key()), out -> out.write(json.toString().getBytes(StandardCharsets.UTF_8)));
     }
 
     private Path fileOf(ServiceKey key) {

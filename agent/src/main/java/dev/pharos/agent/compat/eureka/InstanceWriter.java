@@ -169,11 +169,12 @@ final class InstanceWriter {
         }
     }
 
+    /** The lease of another application counts as unknown, so that the instance registers again with its own. */
     private CompletableFuture<Boolean> renew(long lease) {
         return leases.renew(lease)
                 .thenApply(ttl -> true)
                 .exceptionallyCompose(failure -> CompletionCause.of(failure) instanceof CallFailedException call
-                                && call.is(EtcdError.LEASE_NOT_FOUND)
+                                && (call.is(EtcdError.LEASE_NOT_FOUND) || call.is(EtcdError.PERMISSION_DENIED))
                         ? UNKNOWN
                         : CompletableFuture.failedFuture(failure));
     }
@@ -210,7 +211,11 @@ final class InstanceWriter {
     CompletableFuture<Boolean> update(UnaryOperator<EurekaInstance> change) {
         return changeStored(stored -> {
             ServiceInstance next = stamped(change.apply(stored.instance()), stored.registeredAt());
-            return write(Optional.of(stored.pair()), next, stored.pair().lease());
+            return commitIfUnchanged(
+                    key,
+                    Optional.of(stored.pair()),
+                    Put.of(key, DiscoveryJsonCodec.encode(DiscoveryJsonCodec.requireReadable(next)))
+                            .keepLease());
         });
     }
 
@@ -242,7 +247,7 @@ final class InstanceWriter {
             ServiceInstance draining =
                     stored.instance().toRegistry(stored.registeredAt()).withStatus(InstanceStatus.DRAINING);
             long lease = stored.pair().lease();
-            Put drain = Put.of(key, DiscoveryJsonCodec.encode(draining)).withLease(lease);
+            Put drain = Put.of(key, DiscoveryJsonCodec.encode(draining)).keepLease();
             return kv.commit(Txn.when(Compare.unchanged(stored.pair())).then(drain))
                     .thenApply(put ->
                             Compare.modRevision(key, Compare.Operator.EQUAL, put.succeeded() ? put.revision() : -1))
