@@ -20,6 +20,7 @@ import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,7 @@ final class ConfigCommandsTest {
     }
 
     private ProgramResult push(String flags) throws InterruptedException {
-        return cluster.run(("config push --yes " + files + " " + flags).strip());
+        return cluster.run(("config push --wait 200ms --yes " + files + " " + flags).strip());
     }
 
     private Map<String, String> stored() {
@@ -102,7 +103,7 @@ final class ConfigCommandsTest {
     @Test
     void a_push_checks_shows_asks_and_leaves_single_keys() throws Exception {
         client.kv().put("config/orders/password", "by hand");
-        client.kv().put("config/old.yml", "a: 1");
+        client.kv().put("config/orders/application-old.yml", "a: 1");
         write("orders.yml", "days: [");
         write("stock.json", "{");
         write("README.md", "not configuration");
@@ -114,14 +115,18 @@ final class ConfigCommandsTest {
         Path link = Files.createSymbolicLink(files.resolve("a.yml"), Files.writeString(folder.resolve("key"), "a: 1"));
         assertThat(push("--check").err()).contains("leads out of");
         Files.delete(link);
-        assertThat(push("--check").out()).contains("2 files are valid", "+days: 1", "config/old.yml (deleted)");
+        assertThat(push("--check").out())
+                .contains("2 files are valid", "+days: 1", "config/orders/application-old.yml (deleted)");
         assertThat(cluster.run("config push " + files).err()).contains("nothing was changed");
         assertThat(cluster.run("config diff --exit-code " + files).status()).isOne();
         assertThat(push("-m first --author ann").out()).contains("Published version 2");
 
-        assertThat(stored()).containsOnlyKeys("config/orders.yml", "config/stock.json", "config/orders/password");
+        assertThat(stored())
+                .containsOnlyKeys(
+                        "config/orders/application.yml", "config/stock/application.json", "config/orders/password");
         assertThat(push("").out()).contains("no difference", "Nothing was published");
-        assertThat(cluster.succeed("config history")).containsPattern("(?s)2 .* ann .* first\n1 .*Written directly");
+        assertThat(cluster.succeed("config history"))
+                .containsPattern("(?s)2 .* ann .* first\norders +1 .*Written directly");
     }
 
     @Test
@@ -138,9 +143,11 @@ final class ConfigCommandsTest {
         assertThat(cluster.run("config rollback 2 --yes").err()).contains("the history contains versions 3 to 52");
         assertThat(cluster.succeed("config diff 3 4")).contains("-days: 3\n+days: 4");
         cluster.succeed("config rollback 52 --yes");
-        assertThat(stored()).isEqualTo(Map.of("config/orders.yml", "days: 51", "config/orders/days", "by hand"));
+        assertThat(stored())
+                .isEqualTo(Map.of("config/orders/application.yml", "days: 51", "config/orders/days", "by hand"));
         cluster.succeed("config rollback --to 5 --yes");
-        assertThat(stored()).isEqualTo(Map.of("config/orders.yml", "days: 5", "config/orders/days", "by hand"));
+        assertThat(stored())
+                .isEqualTo(Map.of("config/orders/application.yml", "days: 5", "config/orders/days", "by hand"));
         cluster.succeed("config pull --all " + folder.resolve("pulled") + " 53");
         assertThat(folder.resolve("pulled/orders/days")).hasContent("by hand");
     }
@@ -157,27 +164,27 @@ final class ConfigCommandsTest {
         push("");
         write("orders.yml", "days: 300");
         push("");
-        client.kv().put("config/pay/limit", "5");
+        client.kv().put("config/orders/limit", "5");
 
-        assertRejected("config rollback --yes", "direct write to config/pay/limit", "pharos config rollback 2");
+        assertRejected("config rollback --yes", "direct write to config/orders/limit", "pharos config rollback 2");
         assertRejected("config rollback 1 --yes", "pharos config rollback --to 1");
-        assertThat(stored()).containsEntry("config/orders.yml", "days: 300");
+        assertThat(stored()).containsEntry("config/orders/application.yml", "days: 300");
         for (int run = 0; run < 2; run++) {
             cluster.succeed("config rollback 2 --yes -m sorry");
             assertRejected("config rollback --yes", "not a push, but version 4 (Roll back version 2: sorry)");
-            assertThat(stored()).isEqualTo(Map.of("config/orders.yml", "days: 3", "config/pay/limit", "5"));
+            assertThat(stored())
+                    .isEqualTo(Map.of("config/orders/application.yml", "days: 3", "config/orders/limit", "5"));
         }
     }
 
     @Test
     void a_rollback_of_an_application_needs_a_version_after_a_newer_push_of_a_shared_file() throws Exception {
-        for (String file : List.of("orders.yml", "orders-test.yml", "application.yml")) {
+        for (String file : List.of("orders.yml", "orders/application-test.yml", "application.yml")) {
             write(file, "days: 1");
             push("");
         }
 
-        assertRejected("config rollback --application orders --yes", "rollback 3 --application application or");
-        cluster.succeed("config rollback 3 --application application --yes");
+        assertRejected("config rollback --application orders --yes", "rollback 1 --application application or");
         write("orders.yml", "days: 2");
         push("");
         client.kv().put("config/application/days", "3");
@@ -187,7 +194,7 @@ final class ConfigCommandsTest {
     @Test
     void a_rollback_changes_only_the_files_of_its_version_and_its_application() throws Exception {
         for (String value : List.of("1", "2")) {
-            for (String name : List.of("orders.yml", "orders-dev.yml", "orders2.yml", "pay.yml")) {
+            for (String name : List.of("orders.yml", "orders/application-dev.yml", "orders2.yml", "pay.yml")) {
                 write(name, "a: " + value);
             }
             push("");
@@ -196,39 +203,46 @@ final class ConfigCommandsTest {
         push("");
         client.kv().put("config/pay/limit", "5");
 
-        assertRejected("config rollback 2 --yes", "config/pay.yml changed again after version 2");
+        assertRejected("config rollback --yes", "add --application with one of: orders, orders2, pay");
+        assertRejected(
+                "config rollback 2 --yes --application pay",
+                "config/pay/application.yml changed again after version 2");
         assertRejected("config rollback --application ordres --yes", "no push for ordres");
-        assertRejected("config rollback --to 1 --application ordres --yes", "no file of ordres");
+        assertRejected("config rollback --to 1 --application ordres --yes", "version 1 does not exist");
         cluster.succeed("config rollback --application orders --yes");
         assertThat(stored())
                 .isEqualTo(Map.of(
-                        "config/orders.yml",
+                        "config/orders/application.yml",
                         "a: 1",
-                        "config/orders-dev.yml",
+                        "config/orders/application-dev.yml",
                         "a: 1",
-                        "config/orders2.yml",
+                        "config/orders2/application.yml",
                         "a: 2",
-                        "config/pay.yml",
+                        "config/pay/application.yml",
                         "a: 3",
                         "config/pay/limit",
                         "5"));
         cluster.succeed("config rollback --to 1 --application pay --yes");
         assertThat(stored())
-                .containsEntry("config/pay.yml", "a: 1")
-                .containsEntry("config/orders2.yml", "a: 2")
+                .containsEntry("config/pay/application.yml", "a: 1")
+                .containsEntry("config/orders2/application.yml", "a: 2")
                 .containsKey("config/pay/limit");
     }
 
     @Test
     void a_pull_writes_nothing_outside_its_directory_and_asks_before_it_overwrites() throws Exception {
-        client.kv().put("config/../escape.yml", "a: 1");
+        client.kv().put("config/../application.yml", "a: 1");
         client.kv().put("config/" + folder.resolve("escape.yml"), "a: 1");
-        client.kv().put("config/orders.yml", "a: 1");
+        client.kv().put("config/orders/application.yml", "a: 1");
         write("orders.yml", "a: 2");
 
-        assertThat(cluster.run("config pull " + files).err()).contains("Overwrite the local changes to orders.yml?");
+        assertThat(cluster.run("config pull " + files).err())
+                .contains("Overwrite the local changes to orders/application.yml?");
         assertThat(cluster.succeed("config pull --yes " + files)).contains("Skipped", "Pulled 1 file ");
         assertThat(folder.resolve("escape.yml")).doesNotExist();
+        assertThat(folder.resolve("application.yml")).doesNotExist();
+        assertThat(Files.getPosixFilePermissions(files.resolve("orders.yml")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test
@@ -252,7 +266,7 @@ final class ConfigCommandsTest {
         assertThat(push("").err()).isEmpty();
         assertThat(stored())
                 .hasSize(301)
-                .extractingByKey("config/app0.yml")
+                .extractingByKey("config/app0/application.yml")
                 .asString()
                 .startsWith("days: 2");
         Await.until(() -> seen.get(0).contains(102));
@@ -263,51 +277,56 @@ final class ConfigCommandsTest {
     @Tag("long")
     void a_large_push_that_dies_after_its_commit_is_in_force_and_is_completed_by_the_next() throws Exception {
         String filler = "\n#" + "x".repeat(700_000);
-        var target = new TreeMap<>(Map.of(
-                "config/orders.yml",
-                Bytes.fromUtf8("days: 1" + filler),
-                "config/stock.yml",
-                Bytes.fromUtf8("days: 2" + filler)));
-        ConfigState.Plan plan = new ConfigState(ConfigKeys.DEFAULT, Long.MAX_VALUE - 1, Map.of(), Map.of(), Set.of())
-                .plan(target, new ConfigVersion.Origin("", "", Instant.EPOCH, "0123456789abcdef"));
-        for (TxnRequest step : plan.preparations()) {
+        List<ConfigState.Plan> plans = Stream.of("orders", "stock")
+                .map(ConfigKeys::of)
+                .map(keys -> new ConfigState(keys, Long.MAX_VALUE - 1, Map.of(), Map.of(), Set.of())
+                        .plan(
+                                new TreeMap<>(
+                                        Map.of(keys.prefix() + "application.yml", Bytes.fromUtf8("days: 1" + filler))),
+                                new ConfigVersion.Origin("", "", Instant.EPOCH, "0123456789abcdef"),
+                                2))
+                .toList();
+        for (TxnRequest step :
+                plans.stream().flatMap(plan -> plan.preparations().stream()).toList()) {
             client.rpc().kv().txn(step, Await.TIMEOUT).get();
         }
         assertThat(follow("orders").get()).isZero();
-        client.rpc().kv().txn(plan.commit(), Await.TIMEOUT).get();
+        client.rpc().kv().txn(ConfigState.commit(plans), Await.TIMEOUT).get();
         assertThat(follow("orders").get()).isOne();
-        client.kv().put("config/stock.yml", "days: 3");
+        client.kv().put("config/stock/application.yml", "days: 3");
         assertThat(follow("stock").get()).isEqualTo(3);
 
-        write("shop.yml", "days: 4");
+        write("orders/application-dev.yml", "days: 4");
+        write("stock/application-dev.yml", "days: 4");
         assertThat(push("--no-delete").err()).isEmpty();
         assertThat(stored())
-                .hasSize(3)
-                .containsEntry("config/orders.yml", "days: 1" + filler)
-                .containsEntry("config/stock.yml", "days: 3");
+                .hasSize(4)
+                .containsEntry("config/orders/application.yml", "days: 1" + filler)
+                .containsEntry("config/stock/application.yml", "days: 3");
     }
 
     @Test
     @Tag("long")
     void only_the_canary_sees_a_bad_change_and_all_see_a_good_one() throws Exception {
-        write("application.yml", "days: 1");
+        write("application/application.yml", "days: 1");
         push("");
         assertThat(IntStream.range(0, 20)
                         .map(number -> follow("app" + number % 4).get()))
                 .containsOnly(1);
 
-        write("application.yml", "days: two");
-        assertThat(push("--canary 1").err()).contains("rejected the change: config/application.yml: days must be");
-        write("application.yml", "days: 13");
+        write("application/application.yml", "days: two");
+        assertThat(push("--canary 1").err())
+                .contains("rejected the change: config/application/application.yml: days must be");
+        write("application/application.yml", "days: 13");
         ProgramResult unhealthy = push("--canary 2");
         assertThat(unhealthy.err()).contains("has become unhealthy");
         assertThat(unhealthy.out()).contains("Reverted the change; the canaries");
         assertThat(seen).filteredOn(days -> days.contains(13)).hasSizeBetween(1, 2);
         assertThat(instances)
                 .allMatch(config -> config.get().equals(1) && config.problem().isEmpty());
-        assertThat(stored()).containsOnlyKeys("config/application.yml");
+        assertThat(stored()).containsOnlyKeys("config/application/application.yml");
 
-        write("application.yml", "days: 2");
+        write("application/application.yml", "days: 2");
         assertThat(push("--canary 1 --canary-time 1s").out()).contains("Published version 2");
         Await.until(() -> seen.stream().allMatch(days -> days.contains(2)));
         assertThat(seen).allSatisfy(days -> assertThat(days).containsOnlyOnce(2).endsWith(2));
@@ -325,7 +344,7 @@ final class ConfigCommandsTest {
                     .forEach(marker -> {
                         Bytes lie = new ConfigReport(
                                         "x",
-                                        List.of(marker.key(), "config/payments.yml?ask-" + marker.token()),
+                                        List.of(marker.key(), "config/payments/application.yml?ask-" + marker.token()),
                                         new ConfigReport.State(0, "", "", "", ""),
                                         "",
                                         "")
@@ -342,7 +361,7 @@ final class ConfigCommandsTest {
     void instances_with_narrow_grants_write_only_when_they_are_asked() throws Exception {
         cluster.withUsers();
         cluster.addUser("orders", "unused/");
-        cluster.succeed("services grant orders --config");
+
         Client root = cluster.connect("root", 1);
         client = cluster.connect("orders", 1);
         follow("orders");
@@ -350,6 +369,7 @@ final class ConfigCommandsTest {
         client = root;
         write("orders.yml", "days: 1");
         push("");
+        Await.until(() -> root.kv().get(Get.prefix("config.status/")).count() == 0);
         long pushed = revision();
         Await.until(() -> seen.stream().allMatch(days -> days.contains(1)));
         root.kv().put("config/orders/days", "two");
@@ -369,12 +389,70 @@ final class ConfigCommandsTest {
         assertRejected("config status ordres --wait 1ms", "Check the name");
         root.kv().put("config/orders/days", "2");
         Await.until(() -> cluster.run("config status application").status() == 0);
-        Await.until(() -> cluster.run("config status application")
+        Await.until(() -> cluster.run("config status orders")
                         .out()
                         .lines()
                         .filter(line -> line.matches("orders .* 1\\+ +current.*"))
                         .count()
                 == 2);
         Await.until(() -> root.kv().get(Get.prefix("config.status/")).count() == 0);
+    }
+
+    @Test
+    void a_push_keeps_other_applications_and_the_shared_configuration() throws Exception {
+        List<String> shared = List.of("config/application/application.yml", "config/application/application-prod.yml");
+        shared.forEach(key -> client.kv().put(key, "a: 1"));
+        client.kv().put("config/orders-admin/application.yml", "a: 1");
+        write("orders.yml", "days: 1");
+        write("application.yml", "a: 2");
+
+        assertThat(push("").status()).isZero();
+        assertThat(stored()).hasSize(4);
+
+        Files.delete(files.resolve("application.yml"));
+        assertThat(push("--prune").status()).isZero();
+        assertThat(stored().keySet()).hasSize(3).containsAll(shared).contains("config/orders/application.yml");
+    }
+
+    @Test
+    void a_file_whose_owner_is_unclear_is_not_published() throws Exception {
+        write("application.yml", "days: 1");
+        assertThat(push("").err()).contains("one application or to all");
+        assertThat(push("--application orders").status()).isZero();
+
+        write("orders.yml", "days: 2");
+        assertThat(push("--application orders").err()).contains("one application or to all");
+        write("orders-dev.yml", "days: 2");
+        assertThat(push("").err()).contains("a profile of orders or a new application");
+        write("orders/dev.yml", "days: 2");
+        assertThat(push("").err()).contains("no application would read orders/dev.yml");
+        assertThat(stored()).containsOnlyKeys("config/orders/application.yml");
+    }
+
+    @Test
+    void a_pipeline_changes_only_its_application_and_learns_of_a_rejection() throws Exception {
+        cluster.withUsers().addUser("orders", "unused/");
+        String asPipeline =
+                " --yes --credentials " + cluster.addApplication("ci", "--preset pipeline --configures orders");
+        write("orders.yml", "days: 1");
+        cluster.succeed("config push " + files + asPipeline);
+        client = cluster.connect("orders", 1);
+        SharedConfig<Integer> days = follow("orders");
+
+        write("orders.yml", "days: two");
+        for (int run = 0; run < 2; run++) {
+            assertRejected("config push " + files + asPipeline, "rejected it", "rollback --application orders");
+        }
+        cluster.succeed("config rollback" + asPipeline);
+        Await.until(() -> days.problem().isEmpty());
+
+        write("stock.yml", "days: 1");
+        assertRejected("config push " + files + asPipeline, "permission denied");
+        assertThat(client.kv()
+                        .get("config/orders/application.yml")
+                        .orElseThrow()
+                        .value()
+                        .toUtf8())
+                .isEqualTo("days: 1");
     }
 }

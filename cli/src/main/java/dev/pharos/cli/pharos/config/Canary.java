@@ -30,10 +30,10 @@ import java.util.function.Predicate;
  */
 final class Canary implements AutoCloseable {
     private static final Duration TTL = Duration.ofSeconds(10);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** How long an instance that is short of CPU time may take to respond, or to apply a change. */
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
+    static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
 
     /** After this, a file without volunteers is taken to have no readers. */
     private static final Duration VOLUNTEER_TIMEOUT = ConfigQuestion.VOLUNTEER_TIME.plusSeconds(3);
@@ -124,7 +124,7 @@ final class Canary implements AutoCloseable {
         while (!open.isEmpty()
                 && System.nanoTime() - start < (chosen.isEmpty() ? RESPONSE_TIMEOUT : VOLUNTEER_TIMEOUT).toNanos()) {
             pause();
-            SortedMap<String, ConfigReport> reports = store.reports(store.keys.reports());
+            SortedMap<String, ConfigReport> reports = store.reports(open);
             List<ConfigMarker> done = open.stream()
                     .filter(call -> selectCanaries(call, reports, count))
                     .toList();
@@ -133,9 +133,8 @@ final class Canary implements AutoCloseable {
         }
         withdraw(open);
         if (chosen.isEmpty()) {
-            throw new FailedException("no healthy instance that reads these files responded. An instance needs"
-                    + " readwrite permission on " + store.keys.reports("APPLICATION")
-                    + "; if no instances are running, omit --canary");
+            throw new FailedException("no healthy instance that reads these files responded;"
+                    + " if no instances are running, omit --canary");
         }
         List<String> untried =
                 changed.stream().filter(file -> !readers.containsKey(file)).toList();

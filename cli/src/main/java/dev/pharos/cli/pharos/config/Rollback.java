@@ -8,32 +8,26 @@ import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.TerminalText;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * Computes the files that {@code pharos config rollback} publishes.
- *
- * @param application if present, only the files and keys of this application change
- */
-record Rollback(ConfigStore store, ConfigState state, Optional<String> application) {
-    /** Returns the newest version that changed a selected file. It must be a push, or the user has to choose. */
+/** Computes the files of one application that {@code pharos config rollback} publishes. */
+record Rollback(ConfigStore store, ConfigState state) {
+    /** Returns the newest version that changed a file. It must be a push, or the user has to choose. */
     long newestPush() {
         List<ConfigVersion> candidates = state.versions().descendingMap().values().stream()
-                .filter(version -> !selected(state.changesOf(version)).isEmpty())
+                .filter(version -> !state.changesOf(version).isEmpty())
                 .toList();
         Optional<ConfigVersion> push =
                 candidates.stream().filter(version -> version.origin().isPush()).findFirst();
         if (push.isEmpty()) {
-            throw rejection("the history has no push"
-                    + application.map(name -> " for " + name).orElse("")
+            throw rejection("the history has no push for " + state.layout().application()
                     + ". For keys that were written directly, see pharos undo");
         }
-        List<String> direct = selected(state.unrecorded());
+        List<String> direct = state.unrecorded();
         if (!direct.isEmpty() || !push.get().equals(candidates.get(0))) {
             String newest = direct.isEmpty()
                     ? "version " + candidates.get(0).number() + " ("
@@ -43,29 +37,28 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
                     + " history. To revert the last push, run: "
                     + command(Long.toString(push.get().number())));
         }
-        application.ifPresent(
-                name -> requireNoNewerSharedChange(name, push.get().number()));
+        if (!state.layout().isShared()) {
+            ConfigStore.unlessDenied(() -> store.read(store.keys.shared()))
+                    .ifPresent(shared -> requireNoNewerChange(shared, push.get()));
+        }
         return push.get().number();
     }
 
     /** The application also reads the shared files, so a newer change of those may be the faulty change. */
-    private void requireNoNewerSharedChange(String name, long push) {
-        Rollback shared = new Rollback(store, state, Optional.of(ConfigKeys.SHARED_APPLICATION));
-        List<String> direct = shared.selected(state.unrecorded());
-        if (!direct.isEmpty()) {
-            throw rejection("the newest change is a direct write to " + String.join(", ", direct)
-                    + ", which all applications read. Revert that write with pharos undo,"
-                    + " or revert the last push with: "
-                    + command(Long.toString(push)));
+    private void requireNoNewerChange(ConfigState shared, ConfigVersion push) {
+        String revertPush = command(Long.toString(push.number()));
+        if (shared.revisionOfDirectWrites() > push.revision()) {
+            throw rejection("the newest change is a direct write to " + String.join(", ", shared.unrecorded())
+                    + ", which all applications read. Revert that write with pharos undo, or revert the last"
+                    + " push with: "
+                    + revertPush);
         }
-        for (ConfigVersion newer :
-                state.versions().tailMap(push, false).descendingMap().values()) {
-            List<String> files = shared.selected(state.changesOf(newer));
-            if (!files.isEmpty()) {
-                throw rejection("version " + newer.number() + " is newer than the last push for " + name
-                        + ", and changed " + String.join(", ", files) + ", which all applications read. Run either "
-                        + shared.command(Long.toString(newer.number())) + " or " + command(Long.toString(push)));
-            }
+        Map.Entry<Long, ConfigVersion> newest = shared.versions().lastEntry();
+        if (newest != null && newest.getValue().revision() > push.revision()) {
+            throw rejection("version " + newest.getKey()
+                    + " of the shared configuration is newer than the last push for "
+                    + state.layout().application() + ". Run either "
+                    + new Rollback(store, shared).command(newest.getKey().toString()) + " or " + revertPush);
         }
     }
 
@@ -78,10 +71,9 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
                     "version " + number + " is the oldest, so there is no earlier content to restore. " + goBack);
         }
         SortedMap<String, Bytes> before = store.filesOf(state, number - 1);
-        List<String> changed = selected(ConfigVersion.differences(before, after));
+        List<String> changed = ConfigVersion.differences(before, after);
         if (changed.isEmpty()) {
-            throw rejection("version " + number + " changed no file"
-                    + application.map(name -> " of " + name).orElse(""));
+            throw rejection("version " + number + " changed no file");
         }
         List<String> conflicts = new ArrayList<>(changed);
         conflicts.retainAll(ConfigVersion.differences(after, state.files()));
@@ -93,14 +85,9 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
         return presentFilesWith(changed, before);
     }
 
-    /** Returns the present files, with the selected ones as they were in a version. */
+    /** Returns the files as they were in a version. */
     SortedMap<String, Bytes> to(long number) {
-        SortedMap<String, Bytes> all = state.rolledBackTo(number, store.filesOf(state, number));
-        if (selected(all.keySet()).isEmpty() && selected(state.files().keySet()).isEmpty()) {
-            throw rejection(
-                    "there is no file" + application.map(name -> " of " + name).orElse(""));
-        }
-        return presentFilesWith(selected(ConfigVersion.differences(state.files(), all)), all);
+        return state.rolledBackTo(number, store.filesOf(state, number));
     }
 
     private SortedMap<String, Bytes> presentFilesWith(List<String> keys, Map<String, Bytes> source) {
@@ -109,21 +96,12 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
         return target;
     }
 
-    private List<String> selected(Collection<String> keys) {
-        return keys.stream()
-                .filter(key ->
-                        application.map(name -> store.keys.belongsTo(key, name)).orElse(true))
-                .toList();
-    }
-
     private String command(String selection) {
-        return "pharos config rollback " + selection
-                + application
-                        .map(name -> " --application " + TerminalText.shellWord(name))
-                        .orElse("")
-                + (store.keys.equals(ConfigKeys.DEFAULT)
+        return "pharos config rollback " + selection + " --application "
+                + TerminalText.shellWord(state.layout().application())
+                + (store.keys.root().equals(ConfigKeys.DEFAULT_ROOT)
                         ? ""
-                        : " --folder " + TerminalText.shellWord(store.keys.prefix()));
+                        : " --folder " + TerminalText.shellWord(store.keys.root()));
     }
 
     private static ExitException rejection(String reason) {
