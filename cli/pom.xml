@@ -16,6 +16,8 @@
   <description>The command lines of operators: etcdctl for running members, etcdutl for their files, pharos services for services.</description>
 
   <properties>
+    <!-- These tests often wait for leases and timeouts. -->
+    <test.forks>3</test.forks>
     <is.program>true</is.program>
     <jar.directory>${project.build.directory}/cli/lib</jar.directory>
     <copy.libraries>prepare-package</copy.libraries>
@@ -62,6 +64,10 @@
     <dependency>
       <groupId>io.github.java-diff-utils</groupId>
       <artifactId>java-diff-utils</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
     </dependency>
 
     <dependency>

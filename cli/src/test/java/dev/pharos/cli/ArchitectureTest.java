@@ -15,12 +15,14 @@ final class ArchitectureTest {
             .allow("etcd", "frame.output", "frame", "etcd.commands", "etcd.v2")
             .allow("pharos.services", "frame.output", "frame")
             .allow("pharos.config", "frame.output", "frame", "pharos.services")
+            .allow("pharos.apps", "frame.output", "frame", "pharos.services")
             .allow("pharos.operate", "frame", "pharos.services")
             .allow("pharos.backup", "frame.output", "frame", "pharos.services", "pharos.operate")
             .allow("pharos.cluster", "frame.output", "frame", "pharos.backup")
             .allow(
                     "pharos",
                     "frame",
+                    "pharos.apps",
                     "pharos.services",
                     "pharos.config",
                     "pharos.operate",

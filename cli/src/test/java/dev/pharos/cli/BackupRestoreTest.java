@@ -23,6 +23,7 @@ import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -475,7 +476,14 @@ final class BackupRestoreTest {
                 if (onlyInBackup.equals("a key")) {
                     majority.kv().put("b", "1");
                 } else {
-                    three.succeed("services grant shop --no-password");
+                    majority.rpc()
+                            .auth()
+                            .addRole(
+                                    AuthRoleAddRequest.newBuilder()
+                                            .setName("shop")
+                                            .build(),
+                                    Duration.ofMinutes(1))
+                            .join();
                 }
                 three.succeed(backUp);
             }

@@ -9,9 +9,15 @@ import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.client.Client;
 import dev.pharos.client.Credentials;
 import dev.pharos.client.rpc.AuthRpc;
+import dev.pharos.formats.internal.ApplicationKeys;
+import dev.pharos.formats.internal.ApplicationRole;
+import dev.pharos.formats.internal.ApplicationRole.Grant;
+import dev.pharos.formats.internal.ApplicationRole.Preset;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import java.nio.file.Path;
@@ -63,9 +69,46 @@ final class OperatedCluster implements AutoCloseable {
     }
 
     /** Adds the user of a service, which may also write some prefixes. */
-    void addUser(String name, String... prefixes) throws InterruptedException {
-        JsonObject user = json("services grant " + name + " --keys " + String.join(" --keys ", prefixes));
-        passwords.put(name, user.get("password").getAsString());
+    void addUser(String name, String... prefixes) {
+        AuthRpc auth =
+                connect(passwords.containsKey("root") ? "root" : "", 1).rpc().auth();
+        passwords.put(name, name + "-secret");
+        auth.addRole(AuthRoleAddRequest.newBuilder().setName(name).build(), TIMEOUT)
+                .join();
+        ApplicationRole role = new ApplicationRole(new ApplicationKeys(name), List.of()).add(Preset.SERVICE);
+        Stream.of(prefixes).forEach(prefix -> role.add(Grant.KEYS, prefix));
+        role.permissions()
+                .forEach(permission -> auth.grantPermission(
+                                AuthRoleGrantPermissionRequest.newBuilder()
+                                        .setName(name)
+                                        .setPerm(permission)
+                                        .build(),
+                                TIMEOUT)
+                        .join());
+        auth.addUser(
+                        AuthUserAddRequest.newBuilder()
+                                .setName(name)
+                                .setPassword(passwords.get(name))
+                                .build(),
+                        TIMEOUT)
+                .join();
+        auth.grantRole(
+                        AuthUserGrantRoleRequest.newBuilder()
+                                .setUser(name)
+                                .setRole(name)
+                                .build(),
+                        TIMEOUT)
+                .join();
+    }
+
+    Path credentials(String application) {
+        return folder.resolve(application + ".credentials");
+    }
+
+    /** Creates an application, and returns its credentials file. */
+    Path addApplication(String name, String flags) throws InterruptedException {
+        succeed(("apps add " + name + " --out " + credentials(name) + " " + flags).strip());
+        return credentials(name);
     }
 
     /** @param number from 1 on, as in the members' names */

@@ -146,8 +146,8 @@ final class RegisterProcessTest {
             assertThat(changes.readLine()).endsWith("  alone/x  added: up, weight 100, at h:80");
             client.kv().put("discovery/alone/overrides/x", "{\"weight\":5}");
             assertThat(changes.readLine()).endsWith("  alone/x  weight 100 -> 5");
-            client.kv().put("discovery/alone/settings", "{\"guard\":\"off\"}");
-            assertThat(changes.readLine()).endsWith("  alone  settings - -> guard=off");
+            client.kv().put("discovery/alone/settings", "{\"self-preservation\":\"off\"}");
+            assertThat(changes.readLine()).endsWith("  alone  settings - -> self-preservation=off");
             Signals.send("TERM", process);
             assertThat(exitCode(process)).isZero();
             assertThat(changes.readLine()).endsWith("  alone/x  status up -> draining");

@@ -178,37 +178,39 @@ final class ServicesCommandsTest {
     @Test
     void settings_are_changed_one_by_one() throws InterruptedException {
         assertThat(runSuccessfully("settings", "orders")).isEmpty();
-        assertThat(runSuccessfully("settings", "orders", "guard=0.3", "mode=tcp"))
-                .isEqualTo("guard=0.3\nmode=tcp\n");
-        assertThat(runSuccessfully("settings", "orders", "mode=", "x=1=2")).isEqualTo("guard=0.3\nx=1=2\n");
+        assertThat(runSuccessfully("settings", "orders", "self-preservation=0.3", "mode=tcp"))
+                .isEqualTo("mode=tcp\nself-preservation=0.3\n");
+        assertThat(runSuccessfully("settings", "orders", "mode=", "x=1=2")).isEqualTo("self-preservation=0.3\nx=1=2\n");
         assertThat(runSuccessfully("settings", "orders", "-o", "json"))
-                .isEqualTo("{\"guard\":\"0.3\",\"x\":\"1=2\"}\n");
+                .isEqualTo("{\"self-preservation\":\"0.3\",\"x\":\"1=2\"}\n");
         assertThat(runSuccessfully("show", "orders"))
-                .contains("settings   guard=0.3, x=1=2\n", "consumers  0\n", "orders/b\n");
-        ProgramResult wrong = run("settings", "orders", "guard=30%");
+                .contains("settings   self-preservation=0.3, x=1=2\n", "consumers  0\n", "orders/b\n");
+        ProgramResult wrong = run("settings", "orders", "self-preservation=30%");
         assertThat(wrong.status()).isEqualTo(128);
-        assertThat(wrong.err()).isEqualTo("Error: guard must be off or a fraction from 0 to 1, such as 0.3: 30%\n");
-        assertThat(runSuccessfully("settings", "orders", "guard=", "x=")).isEmpty();
+        assertThat(wrong.err())
+                .isEqualTo("Error: self-preservation must be off or a fraction from 0 to 1, such as 0.3: 30%\n");
+        assertThat(runSuccessfully("settings", "orders", "self-preservation=", "x="))
+                .isEmpty();
     }
 
     @Test
     void programs_that_preserve_lost_instances_are_reported() throws InterruptedException {
-        client.kv().put("discovery.followers/orders/1", "57 holding");
-        client.kv().put("discovery.followers/orders/2", "57");
-        client.kv().put("discovery.followers/gone/1", "57 holding");
+        client.kv().put("discovery.consumers/orders/1", "57 preserving");
+        client.kv().put("discovery.consumers/orders/2", "57");
+        client.kv().put("discovery.consumers/gone/1", "57 preserving");
         String held = " of 2 consumers retain instances that the registry has lost\n";
         assertThat(run("list", "orders").err()).isEqualTo("orders: 1" + held);
         assertThat(runSuccessfully("show", "orders")).contains("consumers  2; 1" + held);
         assertThat(run("show", "orders", "x").err()).endsWith("known instances: a, b; 1" + held);
         assertThat(run("list", "gone").err()).startsWith("Error: the registry has no service gone; 1 of 1");
-        client.kv().delete(Delete.prefix("discovery.followers/"));
+        client.kv().delete(Delete.prefix("discovery.consumers/"));
     }
 
     @Test
     void a_drain_can_wait_for_all_followers() throws InterruptedException {
         try (DiscoveryClient consumer = DiscoveryClient.of(client, DiscoveryOptions.defaults())) {
             consumer.service("orders").ready().join();
-            while (client.kv().get(Get.prefix("discovery.followers/orders/")).count() == 0) {
+            while (client.kv().get(Get.prefix("discovery.consumers/orders/")).count() == 0) {
                 LockSupport.parkNanos(1_000_000);
             }
             runSuccessfully("drain", "orders", "a", "--wait", "60s");
@@ -218,7 +220,7 @@ final class ServicesCommandsTest {
             ProgramResult ahead = run("drain", "orders", "not-started", "--wait", "60s", "--ahead");
             assertThat(ahead.status()).isZero();
             assertThat(ahead.err()).contains("did not wait");
-            client.kv().put("discovery.followers/orders/hanging", "1");
+            client.kv().put("discovery.consumers/orders/hanging", "1");
             assertThat(run("drain", "orders", "b", "--wait", "1ms").err()).isEqualTo("""
                             no instance of orders is available now
                             Error: the drain was applied, but not all 2 consumers of orders acknowledged it in time
@@ -226,11 +228,11 @@ final class ServicesCommandsTest {
             ProgramResult repeated = run("drain", "orders", "b", "--wait", "1ms");
             assertThat(repeated.status()).isOne();
             assertThat(repeated.err()).contains("not all 2 consumers");
-            client.kv().put("discovery.followers/orders/hanging", "1 holding");
+            client.kv().put("discovery.consumers/orders/hanging", "1 preserving");
             assertThat(run("drain", "orders", "lost", "--wait", "1ms", "--ahead")
                             .status())
                     .isOne();
-            client.kv().delete("discovery.followers/orders/hanging");
+            client.kv().delete("discovery.consumers/orders/hanging");
         }
     }
 
@@ -246,8 +248,8 @@ final class ServicesCommandsTest {
             ServiceView view = consumer.service("lost");
             Await.until(() -> view.snapshot().size() == 4);
             client.kv().delete(Delete.prefix("discovery/lost/instances/"));
-            Await.until(() -> client.kv().get(Get.prefix("discovery.followers/lost/")).keyValues().stream()
-                    .anyMatch(ack -> ack.value().toUtf8().contains("holding")));
+            Await.until(() -> client.kv().get(Get.prefix("discovery.consumers/lost/")).keyValues().stream()
+                    .anyMatch(ack -> ack.value().toUtf8().contains("preserving")));
 
             run("weight", "lost", "a", "0", "--ahead");
             run("weight", "lost", "b", "7", "--ahead");
@@ -258,7 +260,7 @@ final class ServicesCommandsTest {
             assertThat(drain.status()).as(drain.err()).isZero();
         }
         // The commands of other tests would warn about this consumer.
-        Get acks = Get.prefix("discovery.followers/lost/");
+        Get acks = Get.prefix("discovery.consumers/lost/");
         Await.until(() -> client.kv().get(acks).count() == 0);
     }
 
@@ -282,7 +284,7 @@ final class ServicesCommandsTest {
         "services reset a/b c, a/b",
         "services list a/b, a/b",
         "services watch a/b, a/b",
-        "services grant a/b, a/b",
+        "apps add a/b, a/b",
         "services list --site Far, Far",
         "services list --command-timeout soon, soon",
         "sites accept Far, Far",

@@ -39,6 +39,7 @@ record ClientFromFlags(ParsedArguments arguments, Supplier<String> passwordPromp
             Optional<Credentials> credentials = credentials();
             credentials.ifPresent(builder::credentials);
             builder.endpoints(endpoints);
+            file("credentials").ifPresent(builder::credentialsFile);
             // etcdctl checks TLS files even if all endpoints are plaintext.
             boolean usesTls = !endpoints.stream().map(Endpoint::parse).allMatch(Endpoint::isPlaintext);
             // The builder rejects a password over http if TLS was requested.

@@ -50,6 +50,10 @@ public final class CommonFlags {
                     "password",
                     "",
                     "password for authentication (if this option is used, --user option shouldn't include password)"),
+            Flag.string(
+                    "credentials",
+                    "",
+                    "file with the endpoints, the CA and the identity (default: $PHAROS_CREDENTIALS)"),
             Flag.string("password-file", "", "file with the password of --user, read again at each login"),
             Flag.string("token-file", "", "file with an auth token, read again when the token is rejected"),
             Flag.string("user", "", "username[:password] for authentication (prompt if password is not supplied)"),

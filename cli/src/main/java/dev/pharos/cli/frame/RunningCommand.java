@@ -362,7 +362,9 @@ public final class RunningCommand implements AutoCloseable {
          *
          * @throws ExitException if both a flag and its variable are set
          */
-        static ParsedArguments apply(ParsedArguments arguments, Map<String, String> environment, OutputBuffer err) {
+        static ParsedArguments apply(ParsedArguments arguments, Map<String, String> variables, OutputBuffer err) {
+            Map<String, String> environment = ExitException.checkingArguments(
+                    () -> ConnectionFlags.withCredentialsFile(arguments.values(), variables));
             Map<String, String> values = new HashMap<>();
             Set<String> known = new HashSet<>(Set.of(CommonFlags.API_VARIABLE));
             for (Flag flag : CommonFlags.FLAGS) {

@@ -6,6 +6,7 @@ import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ShellCompletion.CompletionNode;
 import dev.pharos.cli.frame.ShellCompletion.CompletionNode.Choice;
+import dev.pharos.cli.pharos.apps.AppsCommands;
 import dev.pharos.cli.pharos.backup.BackupCommands;
 import dev.pharos.cli.pharos.backup.RestoreCommand;
 import dev.pharos.cli.pharos.backup.UndoCommand;
@@ -33,6 +34,9 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
     /** Returns the group of this name. The classes of the others are not loaded. */
     static Optional<CommandGroup> named(String name) {
         return switch (name) {
+            case "apps" ->
+                Optional.of(new CommandGroup(
+                        name, AppsCommands.SUMMARY, ServicesContext.CONNECTION_FLAGS, AppsCommands.all()));
             case "services" -> Optional.of(services());
             case "sites" -> Optional.of(sites());
             case "config" ->
@@ -68,7 +72,7 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
         return new CommandGroup(
                 "services",
                 "Shows and manages the services in a registry.\n"
-                        + "Environment variables such as ETCDCTL_ENDPOINTS also apply; flags take precedence.",
+                        + "Environment variables such as PHAROS_CREDENTIALS also apply; flags take precedence.",
                 ServicesContext.FLAGS,
                 ServiceCommands.all());
     }

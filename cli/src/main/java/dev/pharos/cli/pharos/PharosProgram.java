@@ -37,6 +37,7 @@ public final class PharosProgram extends CommandLineProgram {
             new Choice("agent", "Serves DNS and the etcd, Consul and Eureka APIs, and registers services"),
             new Choice("demo", "Shows how services survive the loss of members"),
             new Choice("cluster", "Runs a cluster on this machine"),
+            new Choice("apps", "Creates applications with their permissions and credentials"),
             new Choice("services", "Shows and manages services"),
             new Choice("config", "Publishes shared configuration, and shows which version each instance runs"),
             new Choice("sites", "Shows the links from other sites, and drains this site"),

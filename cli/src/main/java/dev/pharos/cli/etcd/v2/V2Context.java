@@ -11,14 +11,17 @@ import dev.pharos.cli.frame.PasswordPrompt;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.frame.SrvEndpointDiscovery;
 import dev.pharos.cli.frame.output.OutputBuffer;
+import dev.pharos.client.internal.CredentialsFile;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
+import dev.pharos.runtime.text.ByteText;
 import dev.pharos.wire.internal.tls.ClientTls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,8 +159,17 @@ final class V2Context implements AutoCloseable {
         return variable(flags);
     }
 
-    /** The value of the first variable of these flags that is set. */
+    /** The value of the first variable of these flags that is set. A credentials file replaces the variables. */
     private Optional<String> variable(String... flags) {
+        String path = command.processContext().environment().getOrDefault(CredentialsFile.VARIABLE, "");
+        if (!path.isEmpty()) {
+            CredentialsFile file =
+                    ExitException.checkingArguments(() -> CredentialsFile.read(RawProcessArguments.path(path)));
+            return Stream.of(flags)
+                    .flatMap(flag -> file.value(flag).stream())
+                    .findFirst()
+                    .map(ByteText::ofUnicode);
+        }
         for (String flag : flags) {
             String value = command.processContext().environment().getOrDefault(CommonFlags.variable(flag), "");
             if (!value.isEmpty()) {

@@ -2,6 +2,7 @@ package dev.pharos.cli.pharos.cluster;
 
 import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.NewPassword;
+import dev.pharos.client.internal.CredentialsFile;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.runtime.process.CertificateAuthority;
 import dev.pharos.runtime.process.ExitException;
@@ -226,11 +227,14 @@ final class ClusterDirectory {
     void saveVariables() throws IOException {
         Map<String, String> flags = new TreeMap<>(clientFlags());
         flags.put("endpoints", endpoints());
+        // A credentials file would take precedence, and send the commands to another cluster.
         Files.write(
                 variables(),
-                flags.entrySet().stream()
-                        .map(flag -> "export " + CommonFlags.variable(flag.getKey()) + "="
-                                + TerminalText.shellWord(flag.getValue()))
+                Stream.concat(
+                                flags.entrySet().stream()
+                                        .map(flag -> "export " + CommonFlags.variable(flag.getKey()) + "="
+                                                + TerminalText.shellWord(flag.getValue())),
+                                Stream.of("export " + CredentialsFile.VARIABLE + "="))
                         .toList());
     }
 }

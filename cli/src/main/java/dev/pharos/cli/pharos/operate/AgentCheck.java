@@ -90,9 +90,8 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
         Remedy log = new Remedy("The agent keeps retrying. See its log for details:", "journalctl -u pharos-agent");
         if (service.has("problem")) {
             String problem = ConsolePages.text(service, "problem");
-            Remedy grant = new Remedy(
-                    "Grant a role of the agent's user permission to write the keys of the service:",
-                    "etcdctl role grant-permission ROLE readwrite discovery/SERVICE/ --prefix");
+            Remedy grant =
+                    new Remedy("Allow the agent to register the service:", "pharos apps add AGENT --registers SERVICE");
             diagnosis.add(
                     "definition-problem",
                     state.equals("rejected"),

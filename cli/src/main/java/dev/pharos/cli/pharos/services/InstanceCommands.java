@@ -95,7 +95,7 @@ final class InstanceCommands {
     /** Consumers call an instance that is not registered only during self-preservation. */
     private static boolean mayBeCalled(ServicesContext context, String service, Optional<InstanceRecord> record) {
         return record.flatMap(InstanceRecord::reported).isPresent()
-                || context.registry().consumers(service).holdingCount() > 0;
+                || context.registry().consumers(service).preservingCount() > 0;
     }
 
     private static boolean hasPermanently(InstanceRecord record, InstanceOverride wanted) {

@@ -53,13 +53,13 @@ final class RegistryReader {
     ConsumerSummary consumers(String service) {
         String prefix = keys.consumerAckPrefix(service);
         List<ConsumerAck> all = kv.get(Get.prefix(prefix)).keyValues().stream()
-                .filter(pair -> !DiscoveryKeys.isFenceKey(prefix, pair.key()))
+                .filter(pair -> !DiscoveryKeys.isFenceKey(pair.key()))
                 .map(pair -> ConsumerAck.parse(pair.value().toUtf8()))
                 .toList();
         return new ConsumerSummary(
-                all.stream().mapToLong(ConsumerAck::followers).sum(),
+                all.stream().mapToLong(ConsumerAck::consumers).sum(),
                 all.stream().mapToLong(ConsumerAck::revision).min().orElse(0),
-                all.stream().mapToLong(ConsumerAck::holding).sum());
+                all.stream().mapToLong(ConsumerAck::preserving).sum());
     }
 
     /** A lease; empty if it has expired or {@code id} is 0. */
@@ -131,11 +131,11 @@ final class RegistryReader {
      * A summary of the consumers that watch a service and acknowledge changes.
      *
      * @param minRevision the latest revision that all of them have acknowledged
-     * @param holdingCount how many of them keep instances that the registry lost, because too many were lost at once
+     * @param preservingCount how many of them keep instances that the registry lost, because too many were lost at once
      */
-    record ConsumerSummary(long count, long minRevision, long holdingCount) {
+    record ConsumerSummary(long count, long minRevision, long preservingCount) {
         String text() {
-            return holdingCount + " of " + count + " consumers retain instances that the registry has lost";
+            return preservingCount + " of " + count + " consumers retain instances that the registry has lost";
         }
     }
 }

@@ -46,8 +46,7 @@ public final class ServiceCommands {
                         "settings",
                         "SERVICE [NAME=VALUE ...]",
                         "Shows or changes the settings of a service",
-                        ServiceCommands::settings),
-                new GrantServiceCommand());
+                        ServiceCommands::settings));
     }
 
     /** {@code list}: prints all services, or the instances of one. */
@@ -63,7 +62,7 @@ public final class ServiceCommands {
                         () -> new InstanceFormatter(Instant.now()).list(service.records()),
                         () -> RegistryJson.list(service.records(), RegistryJson::of));
                 ConsumerSummary summary = context.registry().consumers(service.name());
-                if (summary.holdingCount() > 0) {
+                if (summary.preservingCount() > 0) {
                     context.warn(service.name() + ": " + summary.text());
                 }
             }
@@ -103,8 +102,8 @@ public final class ServiceCommands {
     private static JsonObject json(RegistryReader registry, ServiceRecord service) {
         JsonObject object = RegistryJson.of(service);
         ConsumerSummary summary = registry.consumers(service.name());
-        object.addProperty("followers", summary.count());
-        object.addProperty("followersHolding", summary.holdingCount());
+        object.addProperty("consumers", summary.count());
+        object.addProperty("consumersPreserving", summary.preservingCount());
         object.add("known", RegistryJson.list(service.records(), instance -> json(registry, instance)));
         return object;
     }
@@ -146,9 +145,10 @@ public final class ServiceCommands {
 
     /** Consumers of the service would silently use the default instead of an invalid value. */
     private static void requireValidGuard(Map<String, String> changes) {
-        String guard = changes.getOrDefault("guard", "");
-        if (!guard.isEmpty() && !guard.equals("off") && !guard.matches("0(\\.\\d+)?|1(\\.0+)?")) {
-            throw ExitException.badArguments("guard must be off or a fraction from 0 to 1, such as 0.3: " + guard);
+        String fraction = changes.getOrDefault("self-preservation", "");
+        if (!fraction.isEmpty() && !fraction.equals("off") && !fraction.matches("0(\\.\\d+)?|1(\\.0+)?")) {
+            throw ExitException.badArguments(
+                    "self-preservation must be off or a fraction from 0 to 1, such as 0.3: " + fraction);
         }
     }
 
@@ -195,7 +195,9 @@ public final class ServiceCommands {
                 + AlignedColumns.indented()
                         .row("instances", String.valueOf(service.instances().size()))
                         .row("available", String.valueOf(service.available()))
-                        .row("consumers", summary.count() + (summary.holdingCount() == 0 ? "" : "; " + summary.text()))
+                        .row(
+                                "consumers",
+                                summary.count() + (summary.preservingCount() == 0 ? "" : "; " + summary.text()))
                         .row("settings", service.problem() + formatSettings(service.settings(), ", "));
     }
 

@@ -217,7 +217,7 @@ public final class ServicesContext implements AutoCloseable {
     private ExitException notFound(String service, String text) {
         ConsumerSummary summary = registry().consumers(service);
         return ExitException.error(
-                ByteText.ofUnicode(text + (summary.holdingCount() == 0 ? "" : "; " + summary.text())));
+                ByteText.ofUnicode(text + (summary.preservingCount() == 0 ? "" : "; " + summary.text())));
     }
 
     /** Prints a result in the requested format. */
@@ -234,5 +234,10 @@ public final class ServicesContext implements AutoCloseable {
     @Override
     public void close() {
         client.close();
+    }
+
+    /** Returns whether a flag, a variable or a credentials file says where the cluster is. */
+    public boolean hasEndpoints() {
+        return flags.value("endpoints").or(() -> flags.value("discovery-srv")).isPresent();
     }
 }
