@@ -50,9 +50,11 @@ nav:
       - Overview: README.md
       - Quick start: start/quick-start.md
       - Tutorial: start/tutorial.md
+      - Onboard a team: start/onboard.md
       - Concepts: start/concepts.md
       - Comparison: start/comparison.md
   - Use:
+      - use/application.md
       - Service discovery:
           - use/discovery.md
           - use/discovery-calls.md
@@ -85,6 +87,7 @@ nav:
       - operate/install.md
       - operate/kubernetes.md
       - operate/security.md
+      - operate/applications.md
       - operate/operations.md
       - operate/monitoring.md
       - operate/console.md
@@ -102,6 +105,7 @@ nav:
       - reference/spring-properties.md
       - reference/commands.md
       - reference/configuration.md
+      - reference/permissions.md
       - reference/metrics.md
       - reference/etcdctl.md
       - reference/compatibility.md
