@@ -9,13 +9,11 @@ import dev.pharos.server.cluster.bootstrap.ClusterDiscoveryException;
 import dev.pharos.server.config.ConfigReader;
 import dev.pharos.server.config.ConfigResult;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.server.embedded.LocalMemberAddress;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,11 +64,7 @@ class TokenDiscoveryTest {
     }
 
     private static String freeUrl() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "http://127.0.0.1:" + socket.getLocalPort();
-        } catch (IOException exhausted) {
-            throw new IllegalStateException(exhausted);
-        }
+        return "http://127.0.0.1:" + LocalMemberAddress.reservePort();
     }
 
     private KvServer found(String name) throws InterruptedException {
