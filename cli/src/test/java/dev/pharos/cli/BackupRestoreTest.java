@@ -440,6 +440,7 @@ final class BackupRestoreTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"cluster recover --dry-run --data-dir", "doctor --data-dir", "backup verify --offline --from"})
+    @Tag("long")
     void a_native_library_that_cannot_be_loaded_is_not_blamed_on_the_data(String line) throws Exception {
         backUp("");
         cluster.member(1).stop();

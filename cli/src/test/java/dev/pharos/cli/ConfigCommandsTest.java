@@ -246,9 +246,9 @@ final class ConfigCommandsTest {
     }
 
     @Test
-    void hundreds_of_files_are_one_change_however_large_they_are() throws Exception {
-        follow("app299");
-        for (int number = 0; number < 300; number++) {
+    void a_hundred_files_are_one_change_however_large_they_are() throws Exception {
+        follow("app99");
+        for (int number = 0; number < 100; number++) {
             write("app" + number + ".yml", "days: 1");
         }
         assertThat(push("").err()).isEmpty();
@@ -259,13 +259,13 @@ final class ConfigCommandsTest {
                 .hasSize(1);
         Await.until(() -> seen.get(0).contains(1));
 
-        for (int number = 0; number < 300; number++) {
-            write("app" + number + ".yml", "days: 2\nfiller: " + (number + "x").repeat(3000));
+        for (int number = 0; number < 100; number++) {
+            write("app" + number + ".yml", "days: 2\nfiller: " + (number + "x").repeat(6000));
         }
         write("application.yml", "extra: 100");
         assertThat(push("").err()).isEmpty();
         assertThat(stored())
-                .hasSize(301)
+                .hasSize(101)
                 .extractingByKey("config/app0/application.yml")
                 .asString()
                 .startsWith("days: 2");

@@ -176,6 +176,7 @@ final class ExpensiveRequestsTest extends MachineFixture {
     }
 
     @Test
+    @Tag("long")
     void the_generator_finds_the_poison_entries_if_they_have_no_limits() {
         random.setSeed(7);
         assertThat(findExcesses(30, command -> command))

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ends working servers in every way that a process can end, repeatedly. */
+@Tag("long")
 @Tag("core")
 @Tag("campaign")
 class KillTest {
