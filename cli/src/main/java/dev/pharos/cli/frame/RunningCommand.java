@@ -1,5 +1,6 @@
 package dev.pharos.cli.frame;
 
+import com.google.common.collect.Maps;
 import dev.pharos.cli.frame.ArgumentParser.UsageException;
 import dev.pharos.cli.frame.ProcessContext.Stream;
 import dev.pharos.cli.frame.output.OutputBuffer;
@@ -8,12 +9,14 @@ import dev.pharos.cli.frame.output.ResponseFormat.ByteDisplay;
 import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.RpcClient;
+import dev.pharos.client.internal.CredentialsFile;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.ShutdownSignals;
+import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
@@ -363,8 +366,8 @@ public final class RunningCommand implements AutoCloseable {
          * @throws ExitException if both a flag and its variable are set
          */
         static ParsedArguments apply(ParsedArguments arguments, Map<String, String> variables, OutputBuffer err) {
-            Map<String, String> environment = ExitException.checkingArguments(
-                    () -> ConnectionFlags.withCredentialsFile(arguments.values(), variables));
+            Map<String, String> environment =
+                    ExitException.checkingArguments(() -> withCredentialsFile(arguments, variables));
             Map<String, String> values = new HashMap<>();
             Set<String> known = new HashSet<>(Set.of(CommonFlags.API_VARIABLE));
             for (Flag flag : CommonFlags.FLAGS) {
@@ -402,6 +405,19 @@ public final class RunningCommand implements AutoCloseable {
                 }
             }
             return arguments.withFallbacks(values);
+        }
+
+        /** Arguments and variables are bytes here, whereas the client expects paths in Unicode. */
+        private static Map<String, String> withCredentialsFile(
+                ParsedArguments arguments, Map<String, String> variables) {
+            if (!arguments.isSet("credentials")
+                    && variables.getOrDefault(CredentialsFile.VARIABLE, "").isEmpty()) {
+                return variables;
+            }
+            Map<String, String> replaced = ConnectionFlags.withCredentialsFile(
+                    Maps.transformValues(arguments.values(), ByteText::toUnicode),
+                    Maps.transformValues(variables, ByteText::toUnicode));
+            return Maps.transformValues(replaced, ByteText::ofUnicode);
         }
     }
 }
