@@ -237,7 +237,7 @@ final class AppsCommandsTest {
     void closing_deregisters_and_lets_a_worker_finish_before_the_session_ends() throws Exception {
         Pharos mailer = add("mailer", "");
         Pharos other = connect("mailer", fileOf("mailer"));
-        mailer.discovery().register("mailer", 25, Duration.ofSeconds(600)).awaitRegistered(TIMEOUT);
+        mailer.discovery().register("mailer", 25, Duration.ofMinutes(10)).awaitRegistered(TIMEOUT);
         CountDownLatch started = new CountDownLatch(1);
         CountDownLatch mayFinish = new CountDownLatch(1);
         mailer.queue("out").add("hello");

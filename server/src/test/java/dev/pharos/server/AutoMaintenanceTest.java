@@ -232,7 +232,7 @@ final class AutoMaintenanceTest {
     }
 
     private void writeHistoryUpTo(int percent) {
-        while (store.usedBytes() < QUOTA / 100 * percent) {
+        while (store.usedBytes() < QUOTA / 100L * percent) {
             assertThat(write("flood", 5_000)).isEqualTo(FINE);
         }
     }

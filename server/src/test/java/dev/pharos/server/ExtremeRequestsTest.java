@@ -130,7 +130,7 @@ class ExtremeRequestsTest {
 
         assertThat(compare.apply(2).getResponses(0).getResponseTxn().getSucceeded())
                 .isTrue();
-        assertThat(errorOf(() -> compare.apply(2_000))).endsWith("request is too large");
+        assertThat(errorOf(() -> assertThat(compare.apply(2_000)).isNull())).endsWith("request is too large");
         assertThat(client.maintenance()
                         .status(StatusRequest.getDefaultInstance())
                         .getRaftIndex())
