@@ -196,6 +196,7 @@ public final class ServiceCatalog implements AutoCloseable {
     /** Publishes the services of the cache file, with the corrections of the registry if it has responded. */
     private synchronized void reveal() {
         if (!revealed.isDone()) {
+            // In an outage, the other sites will not be loaded either.
             awaitsSites = cache.isReady();
             evaluate(Set.copyOf(concealed));
             awaitsSites = true;

@@ -92,7 +92,7 @@ public final class RegistryAccess {
                     .map(name -> ApplicationRole.remedy(name, KeyRange.single(Bytes.fromUtf8(key)), writes))
                     .orElse("to grant the permission, run: etcdctl role grant-permission "
                             + (writes
-                                    ? "ROLE" + " readwrite " + key.replaceFirst("(.*/instances/).+", "$1 --prefix")
+                                    ? "ROLE readwrite " + key.replaceFirst("(.*/instances/).+", "$1 --prefix")
                                     : "--prefix ROLE read " + key));
             String user = client.user().map(name -> "the user " + name).orElse("the user of this client");
             return failure(

@@ -169,7 +169,7 @@ public final class AppsCommands {
                 steps,
                 spec.preset()
                         .filter(preset -> !isNew)
-                        .map(preset -> name + " already exists. Also give it the" + " permissions of the preset "
+                        .map(preset -> name + " already exists. Also give it the permissions of the preset "
                                 + preset.label() + "?"),
                 isNew
                         ? "To run " + name + ", set " + CredentialsFile.VARIABLE + " to the path of " + fileOf(name)

@@ -62,9 +62,8 @@ final class ConfigStore {
         return unlessDenied(() -> read(own))
                 .orElseThrow(() -> new IllegalStateException("permission denied: these"
                         + " credentials may not manage the configuration of " + TerminalText.line(application)
-                        + ". Check"
-                        + " the name and the credentials. If both are right, an operator can run: pharos apps add"
-                        + " PIPELINE --configures " + TerminalText.shellWord(application)));
+                        + ". Check the name and the credentials. If both are right, an operator can run:"
+                        + " pharos apps add PIPELINE --configures " + TerminalText.shellWord(application)));
     }
 
     ConfigState read(ConfigKeys own) {

@@ -43,8 +43,8 @@ import java.util.function.LongFunction;
  *
  * <p><b>Guarantee.</b> {@link #commitExactlyOnce} applies a transaction exactly once, even if the response is lost: the
  * transaction also writes a unique token, by which it is found again. The tokens are stored in sixteen keys under
- * the prefix of the client's application. Each key holds the token of the last transaction that
- * wrote it; earlier ones are found in the history of the store.
+ * the prefix of the client's application. Each key holds the token of the last transaction that wrote it; earlier ones
+ * are found in the history of the store.
  *
  * <p><b>Limits.</b> If the cluster isn't back in time, or its history was compacted meanwhile, the future fails with
  * {@link CallOutcomeUnknownException}.

@@ -141,7 +141,7 @@ final class TopPage {
                                     : "no effect: authentication is disabled";
                         }
                         if (!auth.ownerName(name).equals(name)) {
-                            yield "no effect: this user has the quota" + " of " + auth.ownerName(name);
+                            yield "no effect: this user has the quota of " + auth.ownerName(name);
                         }
                         yield limitsStore && auth.permissionsOf(name).allows(Access.WRITE, KeyRange.all())
                                 ? "this user may write all keys, so every key counts toward the quota"
