@@ -1,5 +1,7 @@
 package dev.pharos.server.security;
 
+import java.util.concurrent.CountDownLatch;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -99,6 +101,14 @@ final class LeaseOwnershipTest {
 
     @Test
     void a_member_protects_leases_from_a_snapshot_and_leases_that_it_has_not_applied_yet() throws Exception {
+        // With a short log, the member that was away needs a snapshot.
+        resources.push(Failpoint.WAL_SEGMENT_BYTES::disable);
+        resources.push(Failpoint.WAL_MOST_SEGMENTS::disable);
+        resources.push(Failpoint.APPLY_AFTER_OPEN_SNAPSHOT::disable);
+        Failpoint.WAL_SEGMENT_BYTES.enable(point -> Optional.of("16384"));
+        Failpoint.WAL_MOST_SEGMENTS.enable(point -> Optional.of("1"));
+        CountDownLatch installed = new CountDownLatch(1);
+        Failpoint.APPLY_AFTER_OPEN_SNAPSHOT.enable(installed::countDown);
         start(3);
         LocalServer away = cluster.followers().get(0);
         away.stop();
@@ -107,10 +117,11 @@ final class LeaseOwnershipTest {
         APPLY.enable(() -> others.add(Thread.currentThread()));
         long lease = grant(orders);
         for (int write = 0; write < 200; write++) {
-            root.call("Put", "key: 'filler'");
+            root.call("Put", "key: 'filler' value: '" + "x".repeat(1000) + "'");
         }
         APPLY.disable();
         away.start();
+        installed.await();
 
         UserClient stranger = at(away);
         Await.until(() ->
