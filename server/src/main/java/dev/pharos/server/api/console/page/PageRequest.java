@@ -102,6 +102,9 @@ final class PageRequest {
 
     /** Returns a parameter; empty if it is missing. */
     String text(String name) {
+        if (!PageRenderer.PARAMETERS.contains(name) && !name.equals(PageRenderer.BODY)) {
+            throw new IllegalArgumentException(name + " is not in PageRenderer.PARAMETERS, so it would never arrive");
+        }
         return parameters.getOrDefault(name, "");
     }
 
