@@ -1,7 +1,5 @@
 package dev.pharos.server.security;
 
-import java.util.concurrent.CountDownLatch;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,10 +15,12 @@ import dev.pharos.wire.proto.etcdserverpb.PutResponse;
 import dev.pharos.wire.proto.pharospb.ReleaseResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
