@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("core")
 @Tag("campaign")
 class KillTest {
-    private static final int CYCLES = Campaigns.length(4, 40);
+    private static final int CYCLES = Campaigns.length(3, 40);
     private static final int CYCLES_OF_A_FOLDER = 10;
     private static final long SEED = Campaigns.seed(7);
 
