@@ -123,7 +123,9 @@ public final class EtcdProxy implements AutoCloseable {
             @Override
             public @Nullable ServerMethodDefinition<?, ?> lookupMethod(String fullName, @Nullable String authority) {
                 // Pharos-specific methods would bypass the namespace and the views. Clients fall back on etcd's calls.
+                // Attend names no key, and has no such fallback.
                 return fullName.startsWith(Multiplexing.EXTENSION_METHOD_PREFIX)
+                                && !fullName.equals(Rpc.ATTEND.fullName())
                         ? null
                         : define(EtcdMethod.named(fullName));
             }

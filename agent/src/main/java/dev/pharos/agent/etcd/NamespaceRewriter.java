@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import dev.pharos.client.internal.Namespace;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -36,7 +37,9 @@ record NamespaceRewriter(Namespace namespace) {
 
     /** Returns a handler whose calls see only the namespace. */
     ServerCallHandler<byte[], byte[]> wrap(EtcdMethod method, ServerCallHandler<byte[], byte[]> handler) {
-        if (method.schema().isEmpty() && !method.name().startsWith("grpc.health.")) {
+        if (method.schema().isEmpty()
+                && !method.is(Rpc.ATTEND)
+                && !method.name().startsWith("grpc.health.")) {
             return (call, headers) -> {
                 String reason = "the agent cannot apply --namespace to the unknown method " + method.name();
                 call.close(Status.UNIMPLEMENTED.withDescription(reason), new Metadata());

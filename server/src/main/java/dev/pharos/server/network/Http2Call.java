@@ -110,4 +110,9 @@ public final class Http2Call {
     void fail(Http2Error code, String reason) {
         connection.onError(ctx, true, Http2Exception.streamError(streamId, code, reason));
     }
+
+    /** Begins to observe how the connection ends. Must be called while this call is {@link #current}. */
+    public RemoteEnd remoteEnd() {
+        return RemoteEnd.of(ctx.channel());
+    }
 }

@@ -35,7 +35,8 @@ import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.WatchMessage.ResponseOrigin;
 import dev.pharos.runtime.budget.ChargedCall;
-import dev.pharos.server.api.consumers.ConsumerService;
+import dev.pharos.server.api.discovery.ConsumerService;
+import dev.pharos.server.api.discovery.PresenceService;
 import dev.pharos.server.api.grpc.AuthService;
 import dev.pharos.server.api.grpc.ClusterService;
 import dev.pharos.server.api.grpc.CounterService;
@@ -100,6 +101,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     private final LeaseOperations leases;
     private final LeaseService leaseService;
     private final ConsumerService consumers;
+    private final PresenceService presence;
 
     private final QuotaEnforcer quota;
     private final WriteGate gate;
@@ -145,6 +147,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         this.cluster = new ClusterOperations(
                 member, gate, reconfigurationMode(options), context.reachability(), leaderForwarder, Clock.systemUTC());
         DowngradeOperations downgrades = new DowngradeOperations(member, gate);
+        this.presence = startPresence(kv, context);
         this.peerApi = createPeerApi(member, maintenance, downgrades);
         this.consumers = startConsumers(kv, leases, hub, context);
         Supplier<LocalKvClient> localClient = () -> new InProcessKvClient(
@@ -168,6 +171,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 new CounterService(kv).bindService(),
                 new QueueService(kv, waiting.claims()).bindService(),
                 consumers.bindService(),
+                presence.bindService(),
                 new HealthStatusManager().getHealthService().bindService(),
                 ProtoReflectionServiceV1.newInstance().bindService());
     }
@@ -185,7 +189,8 @@ public final class GrpcServiceSet implements AutoCloseable {
     private PeerApiRouter createPeerApi(
             MemberContext member, MaintenanceOperations maintenance, DowngradeOperations downgrades) {
         long clusterId = member.applied().headerFactory().clusterId();
-        return new PeerApiRouter(clusterId, cluster, leases, maintenance, downgrades, hub, historyUses);
+        return new PeerApiRouter(
+                clusterId, cluster, leases, maintenance, downgrades, hub, historyUses, presence::isAttended);
     }
 
     private static KvOperations createKv(MemberContext member, WriteGate gate, ServiceContext context) {
@@ -206,6 +211,18 @@ public final class GrpcServiceSet implements AutoCloseable {
         ConsumerService service = new ConsumerService(
                 kv, leases, hub, context.peers(), context.callMemory(), context.quotas(), maxTxnOperations(context));
         repeat(context.pools().timer(), service::tick, 1, 1, TimeUnit.SECONDS);
+        return service;
+    }
+
+    private static PresenceService startPresence(KvOperations kv, ServiceContext context) {
+        PresenceService service = new PresenceService(
+                kv, context.peers(), context.quotas(), context.pools().readers(), maxTxnOperations(context));
+        repeat(
+                context.pools().timer(),
+                service::tick,
+                PresenceService.TICK_MILLIS,
+                PresenceService.TICK_MILLIS,
+                TimeUnit.MILLISECONDS);
         return service;
     }
 
@@ -281,6 +298,7 @@ public final class GrpcServiceSet implements AutoCloseable {
 
     /** Ends the streams that would not end by themselves. New streams end at once, or do no harm. */
     public void endStreams() {
+        presence.stop();
         hub.endAll(EtcdError.STOPPED);
         turns.stop();
         leaseService.stop();

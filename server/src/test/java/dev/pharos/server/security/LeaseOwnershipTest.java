@@ -67,6 +67,7 @@ final class LeaseOwnershipTest {
     private static List<String> uses(UserClient user, long id) {
         return List.of(
                 user.outcome("LeaseKeepAlive", "ID: " + id),
+                user.outcome("Attend", "lease: " + id),
                 user.outcome("Put", "key: 'shared/a/k' lease: " + id),
                 user.carriedOutcome("Txn", "failure {request_put {key: 'shared/a/k' lease: " + id + "}}"),
                 user.outcome("Lock", "name: 'shared/a/lock' lease: " + id),

@@ -93,6 +93,7 @@ class PermissionMatrixTest {
             Acknowledge          | p        | positions {prefix: 'app/f/' left: true}
             Acknowledge          |          | positions {prefix: 'app/f/'} positions {prefix: 'app'}
             IsWatched            | r p      | key: 'app/k'
+            Attend               | w p      | lease: 1
             Multiplex            | - n r w p| calls {id: 1 method: 'etcdserverpb.KV/Put' request: '\\n\\005app/k'}
             Render               | n r w p  | page: 'moment'
             ReadChanges          |          |

@@ -175,6 +175,7 @@ class TenantIsolationTest {
             case "Add" -> "key: 'app/n' addend: 1 receipt_key: 'app/r' fence_key: 'app/f' turn_prefix: 'app/t/'";
             case "Claim" -> "name: 'app/queue' lease: 2 count: 32 wait_millis: 100";
             case "Acknowledge" -> "lease: 2 positions {prefix: 'app/followers/'}";
+            case "Attend" -> "lease: 2";
             case "IsWatched" -> "key: 'app/k'";
             case "Multiplex" ->
                 UserClient.batch(

@@ -22,6 +22,7 @@ import dev.pharos.wire.proto.pharospb.CallsGrpc;
 import dev.pharos.wire.proto.pharospb.ConsoleGrpc;
 import dev.pharos.wire.proto.pharospb.ConsumersGrpc;
 import dev.pharos.wire.proto.pharospb.CountersGrpc;
+import dev.pharos.wire.proto.pharospb.InstancesGrpc;
 import dev.pharos.wire.proto.pharospb.QueuesGrpc;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
@@ -69,6 +70,7 @@ record UserClient(Channel channel, String token) {
                         QueuesGrpc.getServiceDescriptor(),
                         CountersGrpc.getServiceDescriptor(),
                         ConsumersGrpc.getServiceDescriptor(),
+                        InstancesGrpc.getServiceDescriptor(),
                         ConsoleGrpc.getServiceDescriptor(),
                         BackupsGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())

@@ -510,6 +510,11 @@ public final class ClusterChannel implements AutoCloseable {
                                 text)));
     }
 
+    /** Returns whether the latest connection attempt to every endpoint has failed. */
+    public boolean isUnreachable() {
+        return activeEndpoint.members().stream().allMatch(GrpcConnection::hasFailedToConnect);
+    }
+
     /** Describes what is wrong with each endpoint, for error messages. */
     public CompletableFuture<EndpointFailures> describeEndpointFailures() {
         List<CompletableFuture<EndpointFailures>> failures = activeEndpoint.members().stream()

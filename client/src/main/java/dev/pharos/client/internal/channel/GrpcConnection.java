@@ -247,10 +247,14 @@ final class GrpcConnection implements MemberConnection {
 
     /** Describes why the endpoint doesn't serve. While the channel backs off, only a new call can reveal the reason. */
     CompletableFuture<EndpointFailures> describeFailure() {
-        if (channel.getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
+        if (!hasFailedToConnect()) {
             return CompletableFuture.completedFuture(lastFailure);
         }
         return readHealthKey(DIAGNOSIS_TIMEOUT_NANOS).thenApply(ErrorHints::describeConnectionFailure);
+    }
+
+    boolean hasFailedToConnect() {
+        return channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE;
     }
 
     @Override

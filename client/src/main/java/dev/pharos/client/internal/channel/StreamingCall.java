@@ -15,9 +15,11 @@ import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
@@ -163,6 +165,11 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
     }
 
     @Override
+    public synchronized Optional<SocketAddress> localAddress() {
+        return Optional.ofNullable(call).map(started -> started.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
+    }
+
+    @Override
     public void halfClose() {
         execute(ClientCall::halfClose);
     }
@@ -209,7 +216,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
     @Override
     public void onActiveEndpointChanged(GrpcConnection active) {
         Object usedId = currentConnectionId();
-        if (Rpc.WATCH.is(method) && usedId != null && usedId != active.connectionId()) {
+        if ((Rpc.WATCH.is(method) || Rpc.ATTEND.is(method)) && usedId != null && usedId != active.connectionId()) {
             end(Status.UNAVAILABLE.withDescription("the active member is now " + active.endpoint()));
         }
     }

@@ -31,8 +31,8 @@ public final class DiscoveryJsonCodec {
     /** Applies separately to tags, metadata, ports and settings. Even a tiny entry takes about 100 bytes of heap. */
     private static final int MAX_ENTRIES = 256;
 
-    /** The metadata that a registration and a link add to an instance: the reason for its health, and its site. */
-    private static final int RESERVED_ENTRIES = 2;
+    /** The metadata that Pharos adds to an instance: the reason for its health, its presence, and its site. */
+    private static final int RESERVED_ENTRIES = 3;
 
     private static final int RESERVED_BYTES = 2048;
 

@@ -37,12 +37,15 @@ public record InstanceOverride(Optional<InstanceStatus> status, Optional<Integer
 
     /**
      * Returns the instance with the values of this override. An instance that reports {@code DRAINING} keeps that
-     * status, because it is about to stop.
+     * status, because it is about to stop. No override makes a crashed instance available.
      */
     public ServiceInstance applyTo(ServiceInstance instance) {
         ServiceInstance changed = instance.status() == InstanceStatus.DRAINING
                 ? instance
                 : status.map(instance::withStatus).orElse(instance);
+        if (Presence.of(instance) == Presence.CRASHED) {
+            changed = Presence.CRASHED.applyTo(changed);
+        }
         return weight.map(changed::withWeight).orElse(changed);
     }
 }

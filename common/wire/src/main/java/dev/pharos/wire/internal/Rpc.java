@@ -35,6 +35,7 @@ import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import dev.pharos.wire.proto.pharospb.AcknowledgeRequest;
 import dev.pharos.wire.proto.pharospb.AddRequest;
+import dev.pharos.wire.proto.pharospb.AttendRequest;
 import dev.pharos.wire.proto.pharospb.ClaimRequest;
 import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
 import dev.pharos.wire.proto.pharospb.Position;
@@ -127,6 +128,7 @@ public enum Rpc {
     CLAIM("pharospb.Queues/Claim", WRITE, FOOTPRINT, WAITS, MULTIPLEXED),
     ACKNOWLEDGE("pharospb.Consumers/Acknowledge", WRITE, USER),
     IS_WATCHED("pharospb.Consumers/IsWatched", READ, FOOTPRINT),
+    ATTEND("pharospb.Instances/Attend", UNLOGGED, USER, LOCAL),
     RENDER("pharospb.Console/Render", READ, USER, WAITS, LOCAL),
     READ_CHANGES("pharospb.Backups/ReadChanges", READ, BACKUP),
 
@@ -363,6 +365,7 @@ public enum Rpc {
                     footprint.writeKeys(KeyRange.prefix(Bytes.fromByteString(position.getPrefix())));
                 }
             }
+            case ATTEND -> footprint.writeLease(((AttendRequest) request).getLease());
             case IS_WATCHED -> footprint.readKeys(single(((IsWatchedRequest) request).getKey()));
             default -> {}
         }

@@ -11,6 +11,7 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.proto.pharospb.AttendRequest;
 import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
 import dev.pharos.wire.proto.v3lockpb.LockGrpc;
 import io.grpc.MethodDescriptor;
@@ -42,9 +43,11 @@ record AccessRules(int maxTxnOperations) {
             case ROOT -> authorizer.requireRoot();
         }
         rpc.visit(request, authorizer);
-        // Renewals do not pass the WriteGate, which checks all other uses of a lease.
+        // These do not pass the WriteGate, which checks all other uses of a lease.
         if (request instanceof LeaseKeepAliveRequest renewal) {
             authorizer.requireLeaseOwner(renewal.getID());
+        } else if (request instanceof AttendRequest attendance) {
+            authorizer.requireLeaseOwner(attendance.getLease());
         }
         if (writes) {
             authorizer.requireExistingUser();

@@ -37,6 +37,7 @@ import dev.pharos.wire.proto.leasepb.LeaseInternalRequest;
 import dev.pharos.wire.proto.leasepb.LeaseInternalResponse;
 import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
 import dev.pharos.wire.proto.pharospb.IsWatchedResponse;
+import dev.pharos.wire.proto.pharospb.LeaseIds;
 import dev.pharos.wire.proto.pharospb.RenewalBatch;
 import dev.pharos.wire.value.Bytes;
 import io.netty.buffer.Unpooled;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 
 /**
  * Handles the requests that members send each other through a {@link PeerClient}: renewals and lookups of leases, whose
@@ -63,6 +65,7 @@ public final class PeerApiRouter implements RequestHandler {
     private final DowngradeOperations downgrades;
     private final WatchHub watches;
     private final HistoryUseCollector history;
+    private final LongPredicate isAttended;
 
     public PeerApiRouter(
             long clusterId,
@@ -71,7 +74,9 @@ public final class PeerApiRouter implements RequestHandler {
             MaintenanceOperations maintenance,
             DowngradeOperations downgrades,
             WatchHub watches,
-            HistoryUseCollector history) {
+            HistoryUseCollector history,
+            LongPredicate isAttended) {
+        this.isAttended = isAttended;
         this.history = history;
         this.clusterId = Long.toHexString(clusterId);
         this.cluster = cluster;
@@ -96,6 +101,8 @@ public final class PeerApiRouter implements RequestHandler {
                 readMessage(exchange, RenewalBatch.parser(), request -> renewAll(exchange, request));
             case PeerClient.WATCHED_PATH ->
                 readMessage(exchange, IsWatchedRequest.parser(), request -> isWatched(exchange, request));
+            case PeerClient.ATTENDED_PATH ->
+                readMessage(exchange, LeaseIds.parser(), request -> attended(exchange, request));
             case PeerClient.HISTORY_PATH ->
                 readRequest(
                         exchange,
@@ -152,6 +159,12 @@ public final class PeerApiRouter implements RequestHandler {
 
     private static CompleteHttpResponse leaseError(EtcdError error) {
         return CompleteHttpResponse.error(error == EtcdError.TIMEOUT ? 408 : 500, error.message());
+    }
+
+    private void attended(HttpServerExchange exchange, LeaseIds request) {
+        List<Long> attended =
+                request.getIdsList().stream().filter(isAttended::test).toList();
+        exchange.respond(message(LeaseIds.newBuilder().addAllIds(attended).build()));
     }
 
     private void isWatched(HttpServerExchange exchange, IsWatchedRequest request) {

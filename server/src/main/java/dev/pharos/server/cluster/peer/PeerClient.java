@@ -26,6 +26,7 @@ import dev.pharos.wire.proto.leasepb.LeaseInternalResponse;
 import dev.pharos.wire.proto.pharospb.HistoryUse;
 import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
 import dev.pharos.wire.proto.pharospb.IsWatchedResponse;
+import dev.pharos.wire.proto.pharospb.LeaseIds;
 import dev.pharos.wire.proto.pharospb.RenewalBatch;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -37,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
@@ -53,6 +55,7 @@ public final class PeerClient implements AutoCloseable {
 
     public static final String USAGE_PATH = "/members/usage/";
     static final String WATCHED_PATH = "/members/watched";
+    static final String ATTENDED_PATH = "/members/attended";
 
     static final String RENEWALS_PATH = "/members/renewals";
     static final String HISTORY_PATH = "/members/history";
@@ -164,6 +167,13 @@ public final class PeerClient implements AutoCloseable {
     public CompletableFuture<Boolean> isWatched(ClusterMember member, IsWatchedRequest request) {
         return tryInTurn(member.peerUrls(), url -> post(url + WATCHED_PATH, request, IsWatchedResponse.parser()))
                 .thenApply(IsWatchedResponse::getWatched);
+    }
+
+    /** Asks a member for which of these leases a client holds a stream. */
+    public CompletableFuture<Set<Long>> attended(ClusterMember member, Set<Long> leases) {
+        LeaseIds request = LeaseIds.newBuilder().addAllIds(leases).build();
+        return tryInTurn(member.peerUrls(), url -> post(url + ATTENDED_PATH, request, LeaseIds.parser()))
+                .thenApply(response -> Set.copyOf(response.getIdsList()));
     }
 
     /** Asks a member how its clients use the history. */

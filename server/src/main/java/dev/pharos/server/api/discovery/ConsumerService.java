@@ -1,13 +1,10 @@
-package dev.pharos.server.api.consumers;
+package dev.pharos.server.api.discovery;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
-import dev.pharos.kvstore.auth.Caller;
-import dev.pharos.kvstore.auth.Principal;
-import dev.pharos.kvstore.auth.Principal.Origin;
 import dev.pharos.kvstore.auth.UserPermissions;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.operations.KvOperations;
@@ -74,12 +71,11 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
      * Stands for all addresses without a quota while authentication is disabled. If each of a thousand machines had its
      * own key, each drain would cost a thousand writes.
      */
-    private static final Tenant UNLIMITED_ADDRESSES = new Tenant(Tenant.Kind.ADDRESS, "consumers");
-
     private final MemberContext member;
+
     private final KvOperations kv;
     private final LeaseOperations leases;
-    private final TenantQuotas quotas;
+    private final Payers payers;
     private final int maxOperations;
 
     private final WatchHub hub;
@@ -123,7 +119,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
         this.memory = memory;
         this.kv = kv;
         this.leases = leases;
-        this.quotas = quotas;
+        this.payers = new Payers(member, quotas);
         this.maxOperations = Math.min(MAX_OPERATIONS, maxTxnOperations);
     }
 
@@ -154,10 +150,6 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
             writers.values().forEach(ConsumerAckWriter::tick);
             writers.values().removeIf(ConsumerAckWriter::isIdle);
         }
-    }
-
-    private Tenant payerFor(Tenant tenant) {
-        return tenant.kind() == Tenant.Kind.ADDRESS && !quotas.limits(tenant) ? UNLIMITED_ADDRESSES : tenant;
     }
 
     /** Ends all streams. The acknowledgements stay until the member's lease expires. */
@@ -205,7 +197,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
         private @Nullable Account account;
 
         /** The tenant under whose name the acknowledgements are written; set by the first request. */
-        private Tenant payer = UNLIMITED_ADDRESSES;
+        private Tenant payer = Payers.UNLIMITED_ADDRESSES;
 
         private long lease;
 
@@ -226,28 +218,11 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
             requestNext();
         }
 
-        /** A writer serves many connections, so the audit log names only their tenant. */
         private ConsumerAckWriter writer() {
-            return writers.computeIfAbsent(payer, tenant -> {
-                Caller caller = tenant.kind() == Tenant.Kind.USER ? callerFor(tenant.name()) : Caller.ANONYMOUS;
-                boolean isAddress = tenant.kind() == Tenant.Kind.ADDRESS && !tenant.equals(UNLIMITED_ADDRESSES);
-                Origin shared = new Origin(Rpc.ACKNOWLEDGE.fullName(), isAddress ? tenant.name() : "", "");
-                return new ConsumerAckWriter(kv, leases, new Principal(caller, tenant, shared), maxOperations);
-            });
-        }
-
-        /** When a user of an application is retired, its successor deletes the acknowledgements that it leaves. */
-        private Caller callerFor(String user) {
-            String owner = member.auth().ownerName(user);
-            return state -> Caller.named(
-                            state.findUser(user).isPresent()
-                                    ? user
-                                    : state.userNames().stream()
-                                            .filter(other ->
-                                                    state.ownerName(other).equals(owner))
-                                            .findFirst()
-                                            .orElse(user))
-                    .identify(state);
+            return writers.computeIfAbsent(
+                    payer,
+                    tenant -> new ConsumerAckWriter(
+                            kv, leases, payers.principalOf(tenant, Rpc.ACKNOWLEDGE), maxOperations));
         }
 
         private void requestNext() {
@@ -286,7 +261,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
         private Status apply(AcknowledgeRequest request) {
             lease = request.getLease();
             if (account == null) {
-                payer = payerFor(callAccount.tenant());
+                payer = payers.payerFor(callAccount.tenant());
                 // All consumers of a tenant count as one connection, so they leave room for its calls.
                 account =
                         memory.open(callAccount.tenant(), ConsumerService.this).evictableBy(this::evict);
@@ -363,7 +338,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
                             .filter(rejections::containsKey)
                             .findAny()
                             .map(rejections::get);
-            if (rejection.isPresent() || (account != null && !payer.equals(payerFor(callAccount.tenant())))) {
+            if (rejection.isPresent() || (account != null && !payer.equals(payers.payerFor(callAccount.tenant())))) {
                 endAndRemove(rejection.orElse(
                         Status.ABORTED.withDescription("the quota of the client address has changed")));
                 return;

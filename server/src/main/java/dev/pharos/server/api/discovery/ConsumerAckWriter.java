@@ -1,4 +1,4 @@
-package dev.pharos.server.api.consumers;
+package dev.pharos.server.api.discovery;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
