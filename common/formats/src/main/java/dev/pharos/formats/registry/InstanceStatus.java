@@ -6,10 +6,11 @@ import java.util.Locale;
 public enum InstanceStatus {
     /** The instance receives its full share of the calls. */
     UP(1),
-    /** The instance receives few calls, because its caches are cold. */
-    WARMING(0.1),
+
     /** The instance works, but not well, and receives half of its share of the calls. */
     DEGRADED(0.5),
+    /** The instance receives few calls, because its caches are cold. */
+    WARMING(0.1),
     /** The instance receives no calls, because its own health checks fail. */
     FAILING(0),
     /** The instance receives no new calls. It finishes the calls in progress and stops soon. */
