@@ -201,7 +201,8 @@ final class ServicesCommandsTest {
         String held = " of 2 consumers retain instances that the registry has lost\n";
         assertThat(run("list", "orders").err()).isEqualTo("orders: 1" + held);
         assertThat(runSuccessfully("show", "orders")).contains("consumers  2; 1" + held);
-        assertThat(run("show", "orders", "x").err()).endsWith("known instances: a, b; 1" + held);
+        assertThat(run("show", "orders", "x").err())
+                .endsWith("known instances: a, b; 1" + held.stripTrailing() + "; drain those with --ahead\n");
         assertThat(run("list", "gone").err()).startsWith("Error: the registry has no service gone; 1 of 1");
         client.kv().delete(Delete.prefix("discovery.consumers/"));
     }

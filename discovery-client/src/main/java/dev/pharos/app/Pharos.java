@@ -19,9 +19,6 @@ import dev.pharos.recipes.config.SharedConfig;
 import dev.pharos.recipes.internal.config.DiskCache;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.wire.error.EtcdError;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -50,13 +47,9 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe. Create one instance, and close it when the application stops.
  */
 public final class Pharos extends RecipeScope implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(Pharos.class.getName());
     private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration DENIAL_RETENTION = Duration.ofHours(1);
     private static final Duration WORKER_TIMEOUT = Duration.ofSeconds(30);
-
-    /** Enough for the first response in a cold JVM, and less than callers wait for their first lookup. */
-    private static final Duration CACHE_DELAY = Duration.ofSeconds(3);
 
     private final String application;
     private final PharosOptions options;
@@ -125,19 +118,10 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
 
     private DiscoveryClient openDiscovery() {
         DiscoveryOptions given = options.discovery();
-        if (given.cacheDirectory().isEmpty() && options.cacheDirectory().isPresent()) {
-            Path directory = DiskCache.pathOf(options.cacheDirectory().get(), client(), application, given.keys());
-            try {
-                given = given.withCacheDirectory(Files.createDirectories(directory), CACHE_DELAY);
-            } catch (IOException unwritable) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "Cannot cache services, which is needed to start during an outage; set"
-                                + " PHAROS_CACHE_DIR to a writable directory: {0}",
-                        unwritable.toString());
-            }
-        }
-        return DiscoveryClient.of(client(), given);
+        return DiscoveryClient.of(
+                client(),
+                given,
+                options.cacheDirectory().map(root -> DiskCache.pathOf(root, client(), application, given.keys())));
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.pharos.discovery;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
-
+import com.google.common.base.Suppliers;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.Subscription;
@@ -19,21 +18,23 @@ import dev.pharos.discovery.metrics.ServiceStats;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.AdvertisedAddress;
 import dev.pharos.discovery.registration.Registration;
+import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteShare;
+import dev.pharos.recipes.internal.config.DiskCache;
 import dev.pharos.wire.Internal;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -56,24 +57,47 @@ import java.util.regex.Pattern;
 public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
     private static final Pattern NAME_IN_SITE = Pattern.compile("(.+)\\.service\\.([^.]+)\\.pharos");
 
+    private static final System.Logger LOG = System.getLogger(DiscoveryClient.class.getName());
+    /** How long the registry may take to respond before the default cache is used. */
+    private static final Duration CACHE_DELAY = Duration.ofSeconds(3);
+
     private final Client client;
     private final boolean ownsClient;
     private final DiscoveryOptions options;
     private final DiscoveryKeys keys;
     private final Map<String, ServiceView> views = new ConcurrentHashMap<>();
-    private final Set<Registration> registrations = ConcurrentHashMap.newKeySet();
+    private final OpenRegistrations registrations = new OpenRegistrations();
 
     private final EtcdNamingClient etcdNaming;
     private final SharedSessions sessions;
+    /** The instances of other processes must not share a lease with those that end with this process. */
+    private final SharedSessions sessionsForOthers;
+
+    private final Supplier<Optional<Path>> cacheDirectory;
+    private final Duration cacheDelay;
     private final ConsumerAckReporter acks;
     private volatile long firstLookupNanos;
 
     private DiscoveryClient(Client client, boolean ownsClient, DiscoveryOptions options) {
+        this(
+                client,
+                ownsClient,
+                options,
+                client.application()
+                        .flatMap(name -> DiskCache.defaultRoot()
+                                .map(root -> DiskCache.pathOf(root, client, name, options.keys()))));
+    }
+
+    private DiscoveryClient(Client client, boolean ownsClient, DiscoveryOptions options, Optional<Path> defaultCache) {
         this.client = client;
         this.ownsClient = ownsClient;
         this.options = options;
         this.keys = options.keys();
+        this.cacheDirectory = Suppliers.memoize(
+                () -> options.cacheDirectory().or(() -> defaultCache.flatMap(DiscoveryClient::create)));
+        this.cacheDelay = options.cacheDirectory().isPresent() ? options.cacheDelay() : CACHE_DELAY;
         this.sessions = new SharedSessions(client);
+        this.sessionsForOthers = new SharedSessions(client);
         this.acks = new ConsumerAckReporter(client, sessions);
         this.etcdNaming =
                 new EtcdNamingClient(client, options.selfPreservation(), options.loadBalancer(), options.metrics());
@@ -102,6 +126,29 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
     }
 
     /**
+     * Creates a discovery client whose cache is in another directory than the default one, unless the options name one.
+     *
+     * @hidden
+     */
+    @Internal
+    public static DiscoveryClient of(Client client, DiscoveryOptions options, Optional<Path> defaultCache) {
+        return new DiscoveryClient(client, false, options, defaultCache);
+    }
+
+    private static Optional<Path> create(Path directory) {
+        try {
+            return Optional.of(Files.createDirectories(directory));
+        } catch (IOException unwritable) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Cannot cache services, which is needed to start during an outage; set"
+                            + " PHAROS_CACHE_DIR to a writable directory: {0}",
+                    unwritable.toString());
+            return Optional.empty();
+        }
+    }
+
+    /**
      * Registers this application as an instance of a service, with the address of this machine and the port on which
      * the application listens. This method does not block, and works while the registry is unavailable.
      *
@@ -127,9 +174,14 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
      * lease.
      */
     public Registration register(RegistrationRequest request) {
-        Registration registration = Registration.start(client, sessions, keys, request, options.metrics());
-        registrations.add(registration);
-        detach(registration.whenClosed().thenRun(() -> registrations.remove(registration)));
+        Lifetime lifetime = request.options().lifetime();
+        Registration registration = Registration.start(
+                client,
+                lifetime == Lifetime.OTHER_PROCESS ? sessionsForOthers : sessions,
+                keys,
+                request,
+                options.metrics());
+        registrations.add(registration, request.options());
         acks.onRegistered();
         return registration;
     }
@@ -168,7 +220,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         Optional<String> site = parts.matches() ? Optional.of(parts.group(2)) : Optional.empty();
         String name = site.isPresent() ? parts.group(1) : fullName;
         String prefix = keys.servicePrefix(name);
-        Optional<Path> file = options.cacheDirectory().map(directory -> directory.resolve(fullName + ".services"));
+        Optional<Path> file = cacheDirectory.get().map(directory -> directory.resolve(fullName + ".services"));
         ServiceCatalog catalog = site.isEmpty()
                 ? ServiceCatalog.open(client, keys, prefix, catalogOptions(file))
                 : ServiceCatalog.openSite(
@@ -187,13 +239,13 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
                 options.selfPreservation(),
                 file,
                 CatalogBudget.perService(options.maxServiceBytes()),
-                isInOutage() ? Duration.ZERO : options.cacheDelay());
+                isInOutage() ? Duration.ZERO : cacheDelay);
     }
 
     /** Returns whether no view has had a response, although the first has waited long enough. */
     private boolean isInOutage() {
         return !views.isEmpty()
-                && System.nanoTime() - firstLookupNanos > options.cacheDelay().toNanos() / 2
+                && System.nanoTime() - firstLookupNanos > cacheDelay.toNanos() / 2
                 && views.values().stream().noneMatch(ServiceView::isReady);
     }
 
@@ -229,7 +281,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
                 client,
                 keys,
                 keys.rootPrefix(),
-                catalogOptions(options.cacheDirectory().map(directory -> directory.resolve("all.services"))));
+                catalogOptions(cacheDirectory.get().map(directory -> directory.resolve("all.services"))));
     }
 
     /** Returns the administrative operations, which are also available as {@code bin/pharos services}. */
@@ -252,12 +304,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
 
     /** Drains and removes the instances that this client has registered, all at the same time, and waits for that. */
     public void deregisterAll() {
-        List<CompletableFuture<Void>> drains = registrations.stream()
-                .map(registration -> CompletableFuture.runAsync(
-                                registration::close, task -> new Thread(task, "pharos-drain").start())
-                        .thenCompose(started -> registration.whenClosed()))
-                .toList();
-        drains.forEach(Futures::awaitUninterruptibly);
+        Futures.awaitUninterruptibly(registrations.close(any -> true));
     }
 
     /** Deregisters the instances that are still registered, and stops watching services. */

@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param selfPreservation when to keep instances that the registry has lost
  * @param loadBalancer the options of the default load balancer
  * @param cacheDirectory the directory in which watched services are cached, so that the application can start while the
- *     registry is unavailable. The directory must exist
+ *     registry is unavailable. The directory must exist. By default, a client with the name of an application uses a
+ *     directory under {@code PHAROS_CACHE_DIR} or {@code ~/.pharos/cache}
  * @param cacheDelay how long the registry may take to respond before the cached instances are used
  * @param acks whether this consumer acknowledges draining instances
  * @param metrics the receiver of the metrics

@@ -18,7 +18,7 @@ final class ArchitectureTest {
             .allow("loadbalancer", "metrics", "model")
             .allow("catalog", "metrics", "internal", "model", "loadbalancer")
             .allow("grpc", "internal", "model", "loadbalancer", "catalog")
-            .allow("http", "model", "loadbalancer", "catalog")
+            .allow("http", "internal", "model", "loadbalancer", "catalog")
             .allow("etcdnaming", "internal", "metrics", "model", "loadbalancer", "catalog")
             .allow("registration", "metrics", "internal", "model", "health")
             .allow(

@@ -1,6 +1,7 @@
 package dev.pharos.agent.registration;
 
 import dev.pharos.discovery.health.HealthCheck;
+import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.ServiceInstance;
@@ -49,6 +50,7 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
     static ServiceDefinition parse(String text, String label, Defaults defaults) {
         Fields fields = new Fields(load(text), "the definition", FIELDS);
         RegistrationRequest request = RegistrationRequest.of(fields.text("name").orElse(label))
+                .withLifetime(Lifetime.OTHER_PROCESS)
                 .withHost(fields.text("host").orElse(defaults.host()))
                 .withWeight(fields.number("weight").orElse(ServiceInstance.DEFAULT_WEIGHT))
                 .withAttributes(attributes(fields, defaults.attributes()))

@@ -53,6 +53,11 @@ final class CatalogKeySpace {
         return prefix;
     }
 
+    /** Returns false for the copies of other sites and for other formats, in which a drain looks like a loss. */
+    boolean isOwnRegistry() {
+        return prefix.startsWith(keys.rootPrefix()) && !prefix.startsWith(SiteKeys.COPIES);
+    }
+
     DiscoveryKeys keys() {
         return keys;
     }

@@ -1,30 +1,37 @@
 package dev.pharos.discovery.catalog;
 
+import com.google.common.collect.Maps;
+import dev.pharos.discovery.internal.Reachability;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
+import dev.pharos.formats.registry.FailoverPolicy;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.wire.internal.FairBudget.Account;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Self-preservation of one service (Eureka's term): if many instances of a service are lost at the same moment, it
- * keeps them. It is likelier that the instances, or the registry, couldn't be reached than that all of them died. An
- * instance is removed at once if it wasn't available before it was lost, if it was replaced, or if it refuses
- * connections.
+ * Self-preservation of one service (Eureka's term), which is the one rule for lost instances on all paths. If many
+ * instances are lost at the same moment, or the last one is lost and still accepts connections, they are kept. It is
+ * likelier that they could not reach the registry than that all of them died.
+ *
+ * <p>An instance is not kept if it was unavailable before it was lost, which includes a crash that the registry has
+ * noticed, or if its address has refused a connection. It then returns only through its own registration.
  *
  * <pre>
- *   registered --not available--&gt; removed
+ *   registered --not available, or has refused a connection--&gt; removed
  *     |
  *     +--lost--&gt; missing --few in the window--&gt; removed
  *                   |
- *                   +--too many--&gt; preserved --registered again--&gt; registered
- *                                     +--refuses connections, or an operator takes it out--&gt; removed
+ *                   +--too many, or the last--&gt; preserved --registered again--&gt; registered
+ *                                     +--refuses a connection, or an operator takes it out--&gt; removed
  *                                     +--the others came back, or the hold time is over--&gt; removed
  * </pre>
  *
@@ -64,14 +71,29 @@ final class SelfPreservation {
     /** The leases of instances that were cut off together expire within this time; 0 if the TTL isn't known. */
     private long spreadNanos;
 
-    /** @param isConfirmed whether it stays removed, for example because it was lost before a mass loss */
-    private record LostInstance(ServiceInstance instance, long bytes, long lostAtNanos, boolean isConfirmed) {
-        LostInstance(ServiceInstance instance, long lostAtNanos) {
-            this(instance, DiscoveryJsonCodec.heapBytes(instance), lostAtNanos, false);
-        }
+    private final Doubts doubts = new Doubts();
+    /** Whether the current losses have been a mass loss. */
+    private boolean wasMassLoss;
+    /** Whether the settings were deleted together with the instances, and are kept as long as those are. */
+    private boolean areSettingsLost;
 
-        LostInstance confirmed() {
-            return new LostInstance(instance, bytes, lostAtNanos, true);
+    private static final class LostInstance {
+        final ServiceInstance instance;
+        final long bytes;
+        final long lostAtNanos;
+        /** Whether it may be kept as the last instance of its service. */
+        boolean mayBeLast;
+        /** Whether it stays removed, for example because it was lost before a mass loss. */
+        boolean isConfirmed;
+
+        boolean isEvaluated;
+        boolean hasAccepted;
+
+        LostInstance(ServiceInstance instance, long lostAtNanos, boolean mayBeLast) {
+            this.instance = instance;
+            this.bytes = DiscoveryJsonCodec.heapBytes(instance);
+            this.lostAtNanos = lostAtNanos;
+            this.mayBeLast = mayBeLast;
         }
     }
 
@@ -94,13 +116,22 @@ final class SelfPreservation {
         return !losses.isEmpty();
     }
 
+    Doubts doubts() {
+        return doubts;
+    }
+
     /** Releases the memory of the lost instances. */
     void close() {
         memory.close();
     }
 
     void applySettings(ServiceSettings settings) {
-        snapshot = snapshot.with(settings);
+        areSettingsLost = settings.values().isEmpty()
+                && hasLosses()
+                && snapshot.size() == snapshot.preserved().size();
+        if (!areSettingsLost) {
+            snapshot = snapshot.with(settings);
+        }
     }
 
     void setTruncated(boolean isTruncated) {
@@ -124,42 +155,59 @@ final class SelfPreservation {
             recentlyAdded.put(instance.id(), nowNanos);
         }
         snapshot = snapshot.with(instance);
+        doubts.onRegistered(instance, nowNanos);
     }
 
-    void remove(String id, long nowNanos) {
+    /** @param mayBeLast false if the key was deleted on purpose, so that only a mass loss keeps the instance */
+    void remove(String id, boolean mayBeLast, long nowNanos) {
         recentlyAdded.remove(id);
         if (!losses.containsKey(id)) {
             snapshot.find(id)
+                    .flatMap(shown -> doubts.unlessRefused(shown, refusalNanos(), nowNanos))
                     .filter(ServiceInstance::isAvailable)
-                    .ifPresent(instance -> recordLoss(instance, nowNanos));
+                    .ifPresent(instance -> recordLoss(new LostInstance(instance, nowNanos, mayBeLast), nowNanos));
+            doubts.forget(id);
             snapshot = snapshot.without(id);
         }
     }
 
-    private void recordLoss(ServiceInstance instance, long nowNanos) {
+    /** A loss follows a crash within one TTL. An older refusal may stem from the start of the instance. */
+    private long refusalNanos() {
+        return Math.max(options.window().toNanos(), RENEWALS_PER_TTL * spreadNanos);
+    }
+
+    private void recordLoss(LostInstance loss, long nowNanos) {
         if (nowNanos - lastLossNanos > Math.max(MIN_SPREAD_NANOS, spreadNanos)) {
-            losses.replaceAll((id, loss) -> snapshot.preserved().contains(id) ? loss : loss.confirmed());
+            losses.forEach((id, earlier) ->
+                    earlier.isConfirmed |= !snapshot.preserved().contains(id));
             forgottenLosses = losses.isEmpty() ? 0 : forgottenLosses;
         }
         lastLossNanos = nowNanos;
-        LostInstance loss = new LostInstance(instance, nowNanos);
-        if (memory.tryCharge(loss.bytes())) {
-            lostBytes += loss.bytes();
-            losses.put(instance.id(), loss);
+
+        if (memory.tryCharge(loss.bytes)) {
+            lostBytes += loss.bytes;
+            losses.put(loss.instance.id(), loss);
         } else {
             forgottenLosses++;
         }
     }
 
-    /** Restores a loss of an earlier run, unless the instance is registered. */
-    void restoreLoss(ServiceInstance instance, long lostAtNanos) {
-        if (snapshot.find(instance.id()).isEmpty()) {
-            losses.putIfAbsent(instance.id(), new LostInstance(instance, lostAtNanos));
+    /** Restores the losses of an earlier run, except for the instances that are registered. */
+    void restoreLosses(ServiceSnapshot lost, long lostAtNanos) {
+        for (ServiceInstance instance : lost.instances()) {
+            if (snapshot.find(instance.id()).isEmpty()) {
+                losses.putIfAbsent(instance.id(), new LostInstance(instance, lostAtNanos, true));
+            }
+        }
+        if (snapshot.isEmpty()) {
+            snapshot = snapshot.with(lost.settings());
+            areSettingsLost = true;
         }
     }
 
     /** Removes an instance that is certainly gone. */
     void discard(String id) {
+        doubts.forget(id);
         losses.remove(id);
         snapshot = snapshot.without(id);
     }
@@ -170,17 +218,35 @@ final class SelfPreservation {
      */
     void confirmLossIf(String id, Predicate<ServiceInstance> condition) {
         LostInstance loss = losses.get(id);
-        if (loss != null && condition.test(loss.instance())) {
-            losses.put(id, loss.confirmed());
+        if (loss != null && condition.test(loss.instance)) {
+            loss.isConfirmed = true;
             snapshot = snapshot.without(id);
         }
     }
 
-    /** Removes an instance that refuses connections, unless it was registered again meanwhile. */
-    void onConnectionRefused(ServiceInstance instance) {
-        LostInstance loss = losses.get(instance.id());
-        if (loss != null && loss.instance().equals(instance)) {
-            discard(instance.id());
+    /** Returns a registered or lost instance. */
+    Optional<ServiceInstance> find(String id) {
+        return Optional.ofNullable(losses.get(id)).map(loss -> loss.instance).or(() -> snapshot.find(id));
+    }
+
+    /** Takes the result of a probe, unless another process has registered the ID meanwhile. */
+    void onProbed(ServiceInstance probed, Reachability result, long nowNanos) {
+        String id = probed.id();
+        boolean isCurrent = find(id).filter(known -> known.registeredAt().equals(probed.registeredAt())
+                        && known.host().equals(probed.host())
+                        && known.ports().equals(probed.ports()))
+                .isPresent();
+        LostInstance loss = losses.get(id);
+        if (!isCurrent) {
+            return;
+        }
+        if (result == Reachability.REFUSES && loss == null) {
+            doubts.onRefused(id, nowNanos);
+        } else if (result == Reachability.REFUSES) {
+            discard(id);
+        } else if (loss != null) {
+            loss.hasAccepted |= result == Reachability.ACCEPTS;
+            loss.mayBeLast &= loss.hasAccepted;
         }
     }
 
@@ -193,23 +259,53 @@ final class SelfPreservation {
         SelfPreservationOptions current = options.withSettings(snapshot.settings());
         long window = Math.max(current.window().toNanos(), spreadNanos);
         recentlyAdded.values().removeIf(registeredAt -> nowNanos - registeredAt > window);
-        long keepNanos = isMassLoss(current) ? current.holdTime().toNanos() : window;
-        losses.values().removeIf(loss -> {
-            boolean isExpired = nowNanos - loss.lostAtNanos() > keepNanos;
-            if (isExpired) {
-                snapshot = snapshot.without(loss.instance().id());
-            }
-            return isExpired;
-        });
-        long remaining = losses.values().stream().mapToLong(LostInstance::bytes).sum();
+        Predicate<LostInstance> isLast = hasLosses() && needsLastInstances(current)
+                ? loss -> loss.mayBeLast && (!loss.isEvaluated || isPreserved(loss))
+                : loss -> false;
+        boolean isHeld = isMassLoss(current);
+        List.copyOf(losses.values()).stream()
+                .filter(loss -> nowNanos - loss.lostAtNanos
+                        > (isHeld || isLast.test(loss) ? current.holdTime().toNanos() : window))
+                .forEach(loss -> discard(loss.instance.id()));
+        long remaining = losses.values().stream().mapToLong(loss -> loss.bytes).sum();
         memory.release(lostBytes - remaining);
         lostBytes = remaining;
-        if (isMassLoss(current)) {
-            losses.values().stream()
-                    .filter(loss -> !loss.isConfirmed()
-                            && !snapshot.preserved().contains(loss.instance().id()))
-                    .forEach(loss -> snapshot = snapshot.withPreserved(loss.instance()));
+        preserve(isMassLoss(current), isLast);
+        if (areSettingsLost && snapshot.preserved().isEmpty()) {
+            snapshot = snapshot.with(ServiceSettings.EMPTY);
+            areSettingsLost = false;
         }
+        snapshot = doubts.avoidSuspects(snapshot);
+        doubts.scheduleProbes(
+                Maps.filterValues(losses, loss -> !loss.isConfirmed).keySet(), nowNanos);
+    }
+
+    /** After a mass loss, the instances that have not returned yet stay until the end of the window. */
+    private void preserve(boolean isMassLoss, Predicate<LostInstance> isLast) {
+        wasMassLoss = isMassLoss || (wasMassLoss && hasLosses());
+        for (LostInstance loss : losses.values()) {
+            boolean isKept = !loss.isConfirmed && (isMassLoss || isLast.test(loss));
+            if (isKept && !isPreserved(loss)) {
+                snapshot = snapshot.withPreserved(loss.instance);
+            } else if (!isKept && !wasMassLoss && isPreserved(loss)) {
+                snapshot = snapshot.without(loss.instance.id());
+            }
+            loss.isEvaluated = true;
+        }
+    }
+
+    private boolean isPreserved(LostInstance loss) {
+        return snapshot.preserved().contains(loss.instance.id());
+    }
+
+    /**
+     * Returns whether calls have nowhere else to go: no registered instance is available, and there is no other site.
+     */
+    private boolean needsLastInstances(SelfPreservationOptions current) {
+        return current.maxLostShare() < 1
+                && !doubts.hasSuspects()
+                && snapshot.available().size() == snapshot.preserved().size()
+                && !FailoverPolicy.of(snapshot.settings()).usesOtherSites();
     }
 
     private boolean isMassLoss(SelfPreservationOptions current) {

@@ -5,12 +5,12 @@ import java.time.Duration;
 
 /**
  * Options for self-preservation, which makes a consumer keep using instances when the registry loses too many of them
- * at once. The service setting {@value #SETTING} overrides {@code maxLostShare} for all consumers of the service. Its
- * value is a fraction from 0 to 1, or {@code off}.
+ * at once, or loses the last one while it still accepts connections. The service setting {@value #SETTING} overrides
+ * {@code maxLostShare} for all consumers of the service. Its value is a fraction from 0 to 1, or {@code off}.
  *
  * @param maxLostShare the fraction of instances, from 0 to 1, that may be lost within the window. If more instances are
  *     lost, all of them are kept. The value 1 disables self-preservation
- * @param toleratedLosses the number of lost instances up to which they are always removed
+ * @param toleratedLosses the number of lost instances that never counts as too many
  * @param window the period over which losses are counted. The window is extended if the TTLs are so long that the
  *     leases of instances that were disconnected together expire further apart
  * @param holdTime the maximum time for which lost instances are kept

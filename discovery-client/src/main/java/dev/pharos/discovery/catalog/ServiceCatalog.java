@@ -5,11 +5,11 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
-import dev.pharos.client.internal.CallbackThreadPool;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.internal.InstanceCodec;
+import dev.pharos.discovery.internal.Reachability;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
@@ -24,16 +24,9 @@ import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixCache.InitialState;
 import dev.pharos.recipes.cache.PrefixSnapshot;
 import dev.pharos.wire.Internal;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,7 +34,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,9 +41,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 
@@ -62,8 +52,8 @@ import org.pcollections.HashTreePMap;
  * has lost too many instances of a service at once ({@link SelfPreservationOptions}), the catalog keeps the known
  * instances. An instance that deregisters is removed at once, and so is a lost one that refuses connections.
  *
- * <p><b>Limit.</b> A dead instance can therefore stay in the catalog for a while: until its lease expires, or after a
- * mass loss until self-preservation ends.
+ * <p><b>Limit.</b> A hung instance, or one whose machine has failed, stays in the catalog until its lease expires, or
+ * after a mass loss until self-preservation ends.
  *
  * <p><b>Memory.</b> A service whose records exceed the {@link CatalogBudget} lacks some of them; see {@link
  * ServiceSnapshot#isTruncated}. Other services are not affected.
@@ -91,6 +81,10 @@ import org.pcollections.HashTreePMap;
 @Internal
 public final class ServiceCatalog implements AutoCloseable {
     private static final long RECHECK_SECONDS = 1;
+    /** The results of many probes are published together. */
+    private static final long BATCH_MILLIS = 20;
+
+    private static final long OUTAGE_CHECK_MILLIS = 20;
 
     /** How long the start waits for the keys about other sites, which the user may not be allowed to read. */
     private static final long SITES_TIMEOUT_SECONDS = 2;
@@ -128,10 +122,10 @@ public final class ServiceCatalog implements AutoCloseable {
     @GuardedBy("this")
     private final Set<String> dueServices = new HashSet<>();
 
-    private final LostInstanceProber prober = new LostInstanceProber(this::onConnectionRefused);
-    /** Preserved instances that refuse connections, until the next update removes them. */
+    private final InstanceProber prober = new InstanceProber(this::nextDueProbe, this::onProbed);
+    /** The services whose probes have results that are not published yet. */
     @GuardedBy("this")
-    private final List<ServiceInstance> refusing = new ArrayList<>();
+    private final Set<String> probed = new HashSet<>();
 
     @GuardedBy("this")
     private Set<String> truncated = Set.of();
@@ -151,8 +145,6 @@ public final class ServiceCatalog implements AutoCloseable {
 
     @GuardedBy("this")
     private boolean closed;
-
-    private volatile Runnable unregisteredOverrideListener = () -> {};
 
     private volatile HashPMap<String, ServiceSnapshot> services = HashTreePMap.empty();
 
@@ -184,6 +176,7 @@ public final class ServiceCatalog implements AutoCloseable {
                 revealed.complete(null);
             } else {
                 detach(revealWithin(fileDelay));
+                callbacks.execute(this::revealInOutage);
             }
             apply(state.inherited());
             this.cachedServices = services;
@@ -202,6 +195,16 @@ public final class ServiceCatalog implements AutoCloseable {
             awaitsSites = true;
             concealed.clear();
             revealed.complete(null);
+        }
+    }
+
+    /** There is no point in waiting for a registry that cannot be reached. */
+    private void revealInOutage() {
+        if (client.rpc().channel().isUnreachable()) {
+            reveal();
+        } else if (!revealed.isDone()) {
+            CompletableFuture.delayedExecutor(OUTAGE_CHECK_MILLIS, TimeUnit.MILLISECONDS, callbacks)
+                    .execute(this::revealInOutage);
         }
     }
 
@@ -319,12 +322,13 @@ public final class ServiceCatalog implements AutoCloseable {
      *
      * @param since how long ago they were lost
      */
-    public synchronized void reportMissing(String service, Collection<ServiceInstance> instances, Duration since) {
+    public synchronized void reportMissing(String service, ServiceSnapshot lost, Duration since) {
         SelfPreservation preservation = preservationOf(service);
-        for (ServiceInstance instance : instances) {
-            preservation.restoreLoss(instance, System.nanoTime() - since.toNanos());
-            preservation.confirmLossIf(instance.id(), state().isTakenOut());
-        }
+        PrefixSnapshot registry = applied;
+        preservation.restoreLosses(lost, System.nanoTime() - since.toNanos());
+        lost.instances()
+                .forEach(one ->
+                        preservation.confirmLossIf(one.id(), instance -> keySpace.isTakenOut(instance, registry)));
         evaluate(Set.of(service));
     }
 
@@ -385,17 +389,6 @@ public final class ServiceCatalog implements AutoCloseable {
         return keySpace.files();
     }
 
-    /** Returns the services together with the overrides of the same revision. */
-    public synchronized State state() {
-        PrefixSnapshot registry = applied;
-        return new State(registry.revision(), services, lost -> keySpace.isTakenOut(lost, registry));
-    }
-
-    /** Sets a listener for overrides that can change {@link State#isTakenOut} without causing an update. */
-    public void onUnregisteredOverride(Runnable listener) {
-        unregisteredOverrideListener = listener;
-    }
-
     /** Returns the undecoded keys and values of the latest update. */
     public PrefixSnapshot rawSnapshot() {
         return cache.snapshot();
@@ -417,11 +410,16 @@ public final class ServiceCatalog implements AutoCloseable {
         Set<String> nowTruncated = keySpace.truncatedServices();
         Set<String> affected = new LinkedHashSet<>(Sets.symmetricDifference(truncated, nowTruncated));
         truncated = nowTruncated;
+
         for (KeyDifference difference : update.changes()) {
             KeyValue pair = difference.after().or(difference::before).orElseThrow();
             Optional<ParsedKey> key = keySpace.parse(pair.key());
             if (key.isPresent()) {
-                apply(key.get(), update.after(), difference.after());
+                apply(
+                        key.get(),
+                        update.after(),
+                        difference.after(),
+                        difference.isRemoval() && isUnintended(key.get(), pair, update));
                 affected.add(key.get().service());
             }
         }
@@ -433,6 +431,21 @@ public final class ServiceCatalog implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns whether a key has disappeared although its owner did not want that. Only our own registrations, which
+     * have a start time, announce their end first, and that announcement is missed while this process is not running.
+     */
+    @GuardedBy("this")
+    private boolean isUnintended(ParsedKey key, KeyValue removed, CacheUpdate update) {
+        boolean hasLostData = update.after().revision() < update.before().revision();
+        boolean wouldAnnounce = removed.lease() != 0
+                && preservationOf(key.service())
+                        .find(key.id())
+                        .filter(instance -> instance.registeredAt().isAfter(Instant.EPOCH))
+                        .isPresent();
+        return keySpace.isOwnRegistry() && (hasLostData || (wouldAnnounce && cache.isReady()));
+    }
+
     @GuardedBy("this")
     private SelfPreservation preservationOf(String service) {
         return preservations.computeIfAbsent(
@@ -440,18 +453,16 @@ public final class ServiceCatalog implements AutoCloseable {
     }
 
     @GuardedBy("this")
-    private void apply(ParsedKey key, PrefixSnapshot registry, Optional<KeyValue> pair) {
+    private void apply(ParsedKey key, PrefixSnapshot registry, Optional<KeyValue> pair, boolean mayBeLast) {
         SelfPreservation preservation = preservationOf(key.service());
         keySpace.forgetMalformed(key);
         switch (key.keyType()) {
-            case INSTANCE -> updateInstance(key, keySpace.decodeInstance(key, pair, registry), preservation);
+            case INSTANCE -> updateInstance(key, keySpace.decodeInstance(key, pair, registry), mayBeLast);
             case OVERRIDE -> {
                 ParsedKey own = new ParsedKey(key.service(), KeyType.INSTANCE, key.id());
                 Optional<KeyValue> registered = keySpace.find(own, registry);
                 if (registered.isPresent()) {
-                    updateInstance(own, keySpace.decodeInstance(own, registered, registry), preservation);
-                } else {
-                    callbacks.execute(unregisteredOverrideListener);
+                    updateInstance(own, keySpace.decodeInstance(own, registered, registry), false);
                 }
             }
             case SETTINGS -> preservation.applySettings(keySpace.decodeSettings(key, pair));
@@ -460,14 +471,15 @@ public final class ServiceCatalog implements AutoCloseable {
     }
 
     @GuardedBy("this")
-    private void updateInstance(ParsedKey key, Optional<ServiceInstance> instance, SelfPreservation preservation) {
+    private void updateInstance(ParsedKey key, Optional<ServiceInstance> instance, boolean mayBeLast) {
+        SelfPreservation preservation = preservationOf(key.service());
         if (instance.isPresent()) {
             preservation.put(instance.get(), System.nanoTime());
         } else if (acceptsLosses || wasReplaced(key.service()) || truncated.contains(key.service())) {
             // The cache does not report further changes of a record that it has left out, so a copy would become stale.
             preservation.discard(key.id());
         } else {
-            preservation.remove(key.id(), System.nanoTime());
+            preservation.remove(key.id(), mayBeLast, System.nanoTime());
         }
     }
 
@@ -484,6 +496,12 @@ public final class ServiceCatalog implements AutoCloseable {
             if (seen != snapshot(name)) {
                 changed.add(name);
                 next = seen == ServiceSnapshot.EMPTY ? next.minus(name) : next.plus(name, seen);
+            }
+            if (preservation.doubts().hasDueProbes()) {
+                prober.probe(name);
+            }
+            if (preservation.doubts().hasSuspects()) {
+                dueServices.add(name);
             }
             if (preservation.hasLosses()) {
                 if (servicesWithLosses.add(name)) {
@@ -503,9 +521,7 @@ public final class ServiceCatalog implements AutoCloseable {
             services = next;
             listeners.forEach(listener -> callbacks.execute(() -> listener.accept(update)));
         }
-        if (!closed) {
-            prober.probe(preservedInstances());
-        }
+
         if (!(servicesWithLosses.isEmpty() && dueServices.isEmpty()) && !isRecheckScheduled && !closed) {
             isRecheckScheduled = true;
             CompletableFuture.delayedExecutor(RECHECK_SECONDS, TimeUnit.SECONDS, callbacks)
@@ -586,38 +602,41 @@ public final class ServiceCatalog implements AutoCloseable {
         }
     }
 
-    @GuardedBy("this")
-    private List<ServiceInstance> preservedInstances() {
-        List<ServiceInstance> instances = new ArrayList<>();
-        for (String name : servicesWithLosses) {
-            SelfPreservation preservation = preservations.get(name);
-            if (preservation != null) {
-                ServiceSnapshot snapshot = preservation.snapshot();
-                snapshot.preserved().forEach(id -> snapshot.find(id).ifPresent(instances::add));
-            }
-        }
-        return instances;
+    /** Finds out whether an instance that a call could not reach refuses connections, in case it is lost later. */
+    void onUnreachable(String service, String id) {
+        callbacks.execute(() -> probeSoon(service, id));
     }
 
-    /** Collects instances that refuse connections, so that they are removed in one update. */
-    private synchronized void onConnectionRefused(ServiceInstance instance) {
-        refusing.add(instance);
-        if (refusing.size() == 1) {
-            callbacks.execute(this::removeRefusing);
+    private synchronized void probeSoon(String service, String id) {
+        SelfPreservation preservation = preservations.get(service);
+        if (preservation != null
+                && preservation.find(id).filter(ServiceInstance::isAvailable).isPresent()) {
+            preservation.doubts().probeSoon(id, System.nanoTime());
+            prober.probe(service);
         }
     }
 
-    private synchronized void removeRefusing() {
-        Set<String> names = new LinkedHashSet<>();
-        for (ServiceInstance instance : refusing) {
-            SelfPreservation preservation = preservations.get(instance.service());
-            if (preservation != null) {
-                preservation.onConnectionRefused(instance);
-                names.add(instance.service());
+    private synchronized Optional<ServiceInstance> nextDueProbe(String service) {
+        SelfPreservation preservation = closed ? null : preservations.get(service);
+        return preservation == null
+                ? Optional.empty()
+                : preservation.doubts().takeDueProbe().flatMap(preservation::find);
+    }
+
+    private synchronized void onProbed(ServiceInstance instance, Reachability result) {
+        SelfPreservation preservation = preservations.get(instance.service());
+        if (preservation != null && !closed) {
+            preservation.onProbed(instance, result, System.nanoTime());
+            if (result != Reachability.ACCEPTS && probed.add(instance.service()) && probed.size() == 1) {
+                CompletableFuture.delayedExecutor(BATCH_MILLIS, TimeUnit.MILLISECONDS, callbacks)
+                        .execute(this::evaluateProbed);
             }
         }
-        refusing.clear();
-        evaluate(names);
+    }
+
+    private synchronized void evaluateProbed() {
+        evaluate(Set.copyOf(probed));
+        probed.clear();
     }
 
     /** Evaluates again after a while, since no event marks the end of self-preservation. */
@@ -683,84 +702,4 @@ public final class ServiceCatalog implements AutoCloseable {
 
         default void close() {}
     }
-
-    /**
-     * Connects to the instances that self-preservation keeps, to find dead ones. If the connection is refused, the
-     * instance is dead: its machine responds, but no process listens on the port. A timeout proves nothing, and
-     * neither does a connection: a proxy in between may accept it for a dead instance.
-     *
-     * <p>Thread-safe. Up to 16 threads connect while there are instances to probe.
-     */
-    private static final class LostInstanceProber {
-        private static final int MAX_THREADS = 16;
-        private static final int CONNECT_TIMEOUT_MILLIS = 1000;
-        private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-        private final Consumer<ServiceInstance> onRefused;
-        private final Executor executor = CallbackThreadPool.create();
-
-        @GuardedBy("this")
-        private final Queue<ServiceInstance> pending = new ArrayDeque<>();
-        /** When each preserved instance was last probed, on the monotonic clock. */
-        @GuardedBy("this")
-        private final Map<ServiceInstance, Long> lastProbed = new HashMap<>();
-
-        @GuardedBy("this")
-        private int activeThreads;
-
-        LostInstanceProber(Consumer<ServiceInstance> onRefused) {
-            this.onRefused = onRefused;
-        }
-
-        /** Probes the instances that weren't probed recently. Doesn't block. */
-        synchronized void probe(Collection<ServiceInstance> preserved) {
-            lastProbed.keySet().retainAll(preserved);
-            pending.retainAll(preserved);
-            long now = System.nanoTime();
-            for (ServiceInstance instance : preserved) {
-                Long last = lastProbed.get(instance);
-                if (last == null || now - last > PROBE_INTERVAL_NANOS) {
-                    lastProbed.put(instance, now);
-                    pending.add(instance);
-                }
-            }
-            for (; activeThreads < Math.min(MAX_THREADS, pending.size()); activeThreads++) {
-                executor.execute(this::runProbes);
-            }
-        }
-
-        private void runProbes() {
-            for (ServiceInstance next = nextInstance(); next != null; next = nextInstance()) {
-                if (refusesConnections(next)) {
-                    onRefused.accept(next);
-                }
-            }
-        }
-
-        private synchronized @Nullable ServiceInstance nextInstance() {
-            ServiceInstance next = pending.poll();
-            if (next == null) {
-                activeThreads--;
-            }
-            return next;
-        }
-
-        private static boolean refusesConnections(ServiceInstance instance) {
-            try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(instance.host(), instance.port()), CONNECT_TIMEOUT_MILLIS);
-                return false;
-            } catch (ConnectException refused) {
-                return true;
-            } catch (IOException undecided) {
-                return false;
-            }
-        }
-    }
-
-    /**
-     * The catalog at one revision.
-     *
-     * @param isTakenOut whether an operator has taken a lost instance out of service, so that it must not be kept
-     */
-    public record State(long revision, Map<String, ServiceSnapshot> services, Predicate<ServiceInstance> isTakenOut) {}
 }

@@ -15,6 +15,7 @@ import dev.pharos.discovery.metrics.ServiceStats;
 import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.model.DiscoveryException.Reason;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.wire.Internal;
@@ -37,8 +38,8 @@ import java.util.stream.Collectors;
  * {@link SelfPreservationOptions}). An instance that deregisters is removed immediately, and so is a lost instance that
  * refuses connections.
  *
- * <p><b>Limit.</b> A crashed instance stays in the view until its lease expires. After a mass loss, it can stay until
- * self-preservation ends.
+ * <p><b>Limit.</b> A hung instance, or one whose machine has failed, stays in the view until its lease expires. After a
+ * mass loss, it can stay until self-preservation ends.
  *
  * <p>This class is thread-safe.
  */
@@ -299,7 +300,27 @@ public final class ServiceView implements AutoCloseable {
      * its calls.
      */
     public ServiceLoadBalancer balancer(LoadBalancerOptions options) {
-        return new ServiceLoadBalancer(this::snapshot, options, meter -> metrics.add(meter, label, 1));
+        return new ServiceLoadBalancer(this::snapshot, options, balancerListener());
+    }
+
+    /**
+     * Returns the listener for the load balancers of this service.
+     *
+     * @hidden
+     */
+    @Internal
+    public ServiceLoadBalancer.Listener balancerListener() {
+        return new ServiceLoadBalancer.Listener() {
+            @Override
+            public void count(DiscoveryMeter meter) {
+                metrics.add(meter, label, 1);
+            }
+
+            @Override
+            public void onUnreachable(ServiceInstance instance) {
+                catalog.onUnreachable(name, instance.id());
+            }
+        };
     }
 
     @Override

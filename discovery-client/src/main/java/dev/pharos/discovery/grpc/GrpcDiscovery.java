@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p><b>Guarantee.</b> A call goes to an instance that is available and connected, and waits while a connection is
- * being established. A draining instance receives no new calls, and finishes its running calls. If no instance is known
- * any more, the channel keeps using the last known instances.
+ * being established. A draining instance receives no new calls, and finishes its running calls. A unary call whose
+ * method is declared with {@code idempotency_level = NO_SIDE_EFFECTS} is repeated at another instance if it fails,
+ * within a retry budget.
  *
- * <p><b>Limit.</b> A call fails if its instance crashes and may already have started to process the call. gRPC retries
- * such a call only if the channel's service config has a retry policy for it.
+ * <p><b>Limit.</b> Any other call fails if its instance crashes and may already have started to process the call.
  *
  * <p>This class is thread-safe. Shut down a channel before you close its discovery client.
  */
@@ -54,7 +54,8 @@ public final class GrpcDiscovery {
     public static ManagedChannelBuilder<?> channel(ServiceLocator locator, String service) {
         return ManagedChannelBuilder.forTarget(ServiceTarget.SCHEME + ":///" + service)
                 .nameResolverFactory(nameResolverProvider(locator))
-                .defaultLoadBalancingPolicy(PharosLoadBalancerProvider.NAME);
+                .defaultLoadBalancingPolicy(PharosLoadBalancerProvider.NAME)
+                .intercept(new RetryInterceptor());
     }
 
     /**

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import java.net.SocketAddress;
 import java.time.Instant;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The subchannel to one registration of an instance. gRPC reconnects it with exponential backoff.
@@ -20,6 +21,7 @@ final class InstanceConnection {
     private final Helper helper;
     private final Subchannel subchannel;
     private final Runnable onChange;
+    private final Runnable onFailure;
     private final Set<SocketAddress> addresses;
     private final Instant registeredAt;
 
@@ -28,9 +30,11 @@ final class InstanceConnection {
     /** Stays until the subchannel is ready: calls must fail instead of waiting for another attempt. */
     private Status failure = Status.OK;
 
-    private InstanceConnection(Helper helper, EquivalentAddressGroup group, Runnable onChange) {
+    private InstanceConnection(
+            Helper helper, EquivalentAddressGroup group, Runnable onChange, Consumer<ServiceInstance> onUnreachable) {
         this.helper = helper;
         this.onChange = onChange;
+        this.onFailure = () -> onUnreachable.accept(group.getAttributes().get(GrpcDiscovery.INSTANCE));
         this.addresses = Set.copyOf(group.getAddresses());
         this.registeredAt = registeredAtOf(group);
         this.subchannel = helper.createSubchannel(
@@ -38,8 +42,9 @@ final class InstanceConnection {
     }
 
     /** @param onChange called when the connection becomes ready or fails */
-    static InstanceConnection open(Helper helper, EquivalentAddressGroup group, Runnable onChange) {
-        InstanceConnection connection = new InstanceConnection(helper, group, onChange);
+    static InstanceConnection open(
+            Helper helper, EquivalentAddressGroup group, Runnable onChange, Consumer<ServiceInstance> onUnreachable) {
+        InstanceConnection connection = new InstanceConnection(helper, group, onChange, onUnreachable);
         connection.subchannel.start(connection::onStateChange);
         connection.subchannel.requestConnection();
         return connection;
@@ -67,6 +72,7 @@ final class InstanceConnection {
             case TRANSIENT_FAILURE -> {
                 isReady = false;
                 failure = next.getStatus();
+                onFailure.run();
                 helper.refreshNameResolution();
             }
             case IDLE -> {

@@ -1,27 +1,21 @@
 package dev.pharos.discovery.grpc;
 
 import dev.pharos.discovery.grpc.ServiceNameResolver.ResolvedService;
+import dev.pharos.discovery.loadbalancer.BalancedCall;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
-import dev.pharos.discovery.loadbalancer.PickedInstance;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
-import dev.pharos.discovery.loadbalancer.WeightedInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.Presence;
 import dev.pharos.formats.registry.ServiceInstance;
-import dev.pharos.formats.registry.SiteShare;
-import io.grpc.Attributes;
-import io.grpc.ClientStreamTracer;
-import io.grpc.ClientStreamTracer.StreamInfo;
 import io.grpc.ConnectivityState;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.LoadBalancer;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
@@ -68,23 +62,26 @@ final class PharosLoadBalancer extends LoadBalancer {
             return error;
         }
         if (balancer == null) {
-            balancer = new ServiceLoadBalancer(() -> instances.snapshot(), service.options());
+            balancer = new ServiceLoadBalancer(() -> instances.snapshot(), service.options(), service.listener());
         }
         isLeaving = service.isLeaving();
         resolutionError = Status.OK;
-        isResolutionCurrent = true;
         Map<String, EquivalentAddressGroup> groups = new HashMap<>();
         for (EquivalentAddressGroup group : resolved.getAddresses()) {
-            groups.put(group.getAttributes().get(GrpcDiscovery.INSTANCE).id(), group);
+            if (!group.equals(ServiceNameResolver.NO_INSTANCE)) {
+                groups.put(group.getAttributes().get(GrpcDiscovery.INSTANCE).id(), group);
+            }
         }
+        // Without instances, calls wait for the error that explains why.
+        isResolutionCurrent = !groups.isEmpty();
         snapshot = subset.select(service.snapshot(), groups.keySet());
         groups.keySet().removeIf(id -> snapshot.find(id).isEmpty());
-        updateConnections(groups);
+        updateConnections(groups, service.listener());
         updatePicker();
         return Status.OK;
     }
 
-    private void updateConnections(Map<String, EquivalentAddressGroup> groups) {
+    private void updateConnections(Map<String, EquivalentAddressGroup> groups, ServiceLoadBalancer.Listener listener) {
         connections.entrySet().removeIf(entry -> {
             EquivalentAddressGroup group = groups.get(entry.getKey());
             boolean isObsolete = group == null || !entry.getValue().matches(group);
@@ -93,20 +90,15 @@ final class PharosLoadBalancer extends LoadBalancer {
             }
             return isObsolete;
         });
-        groups.forEach((id, group) ->
-                connections.computeIfAbsent(id, added -> InstanceConnection.open(helper, group, this::updatePicker)));
+        groups.forEach((id, group) -> connections.computeIfAbsent(
+                id, added -> InstanceConnection.open(helper, group, this::updatePicker, listener::onUnreachable)));
     }
 
     @Override
     public void handleNameResolutionError(Status error) {
-        // Local connections may still work. But only the link to another site decides how long that site gets calls.
-        for (ServiceInstance instance : snapshot.instances()) {
-            if (!instance.site().equals(SiteShare.LOCAL)) {
-                Optional.ofNullable(connections.remove(instance.id())).ifPresent(InstanceConnection::close);
-            }
-        }
-        instances = ConnectedInstances.of(snapshot, connections);
-        isLeaving = id -> false;
+        // The service's view has already decided which instances are worth keeping.
+        shutdown();
+        instances = ConnectedInstances.NONE;
         resolutionError = error;
         isResolutionCurrent = true;
         updatePicker();
@@ -197,12 +189,13 @@ final class PharosLoadBalancer extends LoadBalancer {
         static ConnectedInstances of(ServiceSnapshot all, Map<String, InstanceConnection> connections) {
             ServiceSnapshot snapshot = all;
             Map<String, Subchannel> connected = new HashMap<>();
-            for (ServiceInstance instance : all.available()) {
+            for (ServiceInstance instance : all.instances()) {
                 InstanceConnection connection = connections.get(instance.id());
                 if (connection != null && connection.isReady()) {
                     connected.put(instance.id(), connection.subchannel());
                 } else {
-                    snapshot = snapshot.with(instance.withStatus(InstanceStatus.FAILING));
+                    // Without a connection, not even an avoided suspect is a last resort.
+                    snapshot = snapshot.with(Presence.ASSUMED.applyTo(instance).withStatus(InstanceStatus.FAILING));
                 }
             }
             return new ConnectedInstances(snapshot, connected);
@@ -234,59 +227,22 @@ final class PharosLoadBalancer extends LoadBalancer {
         @Override
         public PickResult pickSubchannel(PickSubchannelArgs call) {
             LoadBalancingStrategy strategy = call.getCallOptions().getOption(GrpcDiscovery.STRATEGY);
-            return balancer.choose(strategy).map(this::toPickResult).orElse(PickResult.withNoResult());
+            CallTracker tracker = CallTracker.of(call.getMethodDescriptor(), call.getCallOptions());
+            return tracker.choose(balancer, strategy)
+                    .map(attempt -> toPickResult(tracker, attempt))
+                    .orElse(PickResult.withNoResult());
         }
 
         /**
          * An instance that was connected after this picker was made has no subchannel here. The call then waits for the
          * next picker, which is on its way. So does a call to an instance whose drain may already be acknowledged.
          */
-        private PickResult toPickResult(WeightedInstance instance) {
-            String id = instance.instance().id();
+        private PickResult toPickResult(CallTracker tracker, BalancedCall.Attempt attempt) {
+            String id = attempt.instance().id();
             Subchannel subchannel = connected.get(id);
             return subchannel == null || isLeaving.test(id)
                     ? PickResult.withNoResult()
-                    : PickResult.withSubchannel(subchannel, new CallOutcomeTracer(balancer, instance));
-        }
-    }
-
-    /** Reports the outcome of a call to the load balancer. A call that never reached the instance isn't counted. */
-    private static final class CallOutcomeTracer extends ClientStreamTracer.Factory {
-        private final ServiceLoadBalancer balancer;
-        private final WeightedInstance instance;
-
-        CallOutcomeTracer(ServiceLoadBalancer balancer, WeightedInstance instance) {
-            this.balancer = balancer;
-            this.instance = instance;
-        }
-
-        @Override
-        public ClientStreamTracer newClientStreamTracer(StreamInfo info, Metadata headers) {
-            return new ClientStreamTracer() {
-                private volatile @Nullable PickedInstance pick;
-
-                @Override
-                public void streamCreated(Attributes connection, Metadata sent) {
-                    pick = balancer.startCall(instance);
-                }
-
-                @Override
-                public void streamClosed(Status status) {
-                    PickedInstance picked = pick;
-                    if (picked != null) {
-                        report(picked, status);
-                    }
-                }
-            };
-        }
-
-        /** With any other status the instance works: the caller made an invalid request. */
-        private static void report(PickedInstance pick, Status status) {
-            switch (status.getCode()) {
-                case UNAVAILABLE, DEADLINE_EXCEEDED, INTERNAL, UNKNOWN, DATA_LOSS -> pick.failed();
-                case CANCELLED -> pick.cancelled();
-                default -> pick.succeeded();
-            }
+                    : PickResult.withSubchannel(subchannel, tracker.tracerOf(attempt));
         }
     }
 }

@@ -6,6 +6,7 @@ import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
+import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.ServiceInstance;
 import io.grpc.Attributes;
@@ -29,15 +30,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * gRPC name resolver for a service: sends the addresses of its instances to the channel whenever they change. It never
- * sends an empty list, since the channel would then close its connections. It reports an error instead, and the channel
- * keeps them.
+ * gRPC name resolver for a service: sends the addresses of its instances to the channel whenever they change. If there
+ * are none, it reports an error with the reason.
  *
  * <p>The channel calls it one call at a time; lookups run on the channel's offload executor.
  */
 final class ServiceNameResolver extends NameResolver {
     /** What {@link PharosLoadBalancer} needs besides the addresses. */
     static final Attributes.Key<ResolvedService> RESOLVED_SERVICE = Attributes.Key.create("pharos-found");
+
+    /**
+     * Replaces the last addresses. gRPC's own policies ignore errors and empty lists while they have a connection, and
+     * would keep calling an instance that was taken out of service.
+     */
+    static final EquivalentAddressGroup NO_INSTANCE =
+            new EquivalentAddressGroup(InetSocketAddress.createUnresolved("no-instance-available.invalid", 1));
 
     private static final System.Logger LOG = System.getLogger(ServiceNameResolver.class.getName());
 
@@ -57,6 +64,9 @@ final class ServiceNameResolver extends NameResolver {
     /** The addresses of the hosts. Owned by {@link #runUpdates}. */
     private Map<String, List<InetAddress>> lastResolved = Map.of();
 
+    /** Whether the channel has the address of an instance. Owned by {@link #runUpdates}. */
+    private boolean hasAddresses;
+
     private CompletableFuture<Void> sync = CompletableFuture.completedFuture(null);
     private @Nullable Subscription subscription;
     /** Null before {@link #start} and after {@link #shutdown}. */
@@ -70,7 +80,11 @@ final class ServiceNameResolver extends NameResolver {
      * @param isLeaving tests whether the instance with an ID has become unavailable since, in which case another result
      *     or an error will follow
      */
-    record ResolvedService(ServiceSnapshot snapshot, LoadBalancerOptions options, Predicate<String> isLeaving) {}
+    record ResolvedService(
+            ServiceSnapshot snapshot,
+            LoadBalancerOptions options,
+            ServiceLoadBalancer.Listener listener,
+            Predicate<String> isLeaving) {}
 
     ServiceNameResolver(ServiceView view, ServiceTarget target, Executor offloadExecutor) {
         this.view = view;
@@ -134,12 +148,17 @@ final class ServiceNameResolver extends NameResolver {
         if (current == null) {
             return;
         }
-        if (!groups.isEmpty()) {
+        if (!groups.isEmpty() || hasAddresses) {
+            hasAddresses = !groups.isEmpty();
             Attributes attributes = Attributes.newBuilder()
-                    .set(RESOLVED_SERVICE, new ResolvedService(snapshot, options, id -> hasLeftSince(known, id)))
+                    .set(
+                            RESOLVED_SERVICE,
+                            new ResolvedService(
+                                    snapshot, options, view.balancerListener(), id -> hasLeftSince(known, id)))
                     .build();
-            current.onAddresses(groups, attributes);
-        } else if (isInitialWaitOver) {
+            current.onAddresses(hasAddresses ? groups : List.of(NO_INSTANCE), attributes);
+        }
+        if (!hasAddresses && isInitialWaitOver) {
             detach(view.explain().thenAccept(cause -> {
                 if (view.snapshot() == known) {
                     current.onError(Status.UNAVAILABLE
@@ -153,7 +172,6 @@ final class ServiceNameResolver extends NameResolver {
     private boolean hasLeftSince(ServiceSnapshot known, String id) {
         ServiceSnapshot latest = view.snapshot();
         return latest != known
-                && !latest.available().isEmpty()
                 && latest.forFilter(options.filter())
                         .find(id)
                         .filter(ServiceInstance::isAvailable)

@@ -2,13 +2,16 @@ package dev.pharos.discovery.http;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.pharos.client.internal.CallbackThreadPool;
 import dev.pharos.discovery.catalog.ServiceLocator;
 import dev.pharos.discovery.catalog.ServiceView;
+import dev.pharos.discovery.internal.Reachability;
+import dev.pharos.discovery.loadbalancer.BalancedCall;
+import dev.pharos.discovery.loadbalancer.BalancedCall.Result;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
-import dev.pharos.discovery.loadbalancer.PickedInstance;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
-import dev.pharos.discovery.loadbalancer.WeightedInstance;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.wire.internal.CompletionCause;
 import java.io.IOException;
@@ -20,12 +23,16 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpResponse.PushPromiseHandler;
+import java.net.http.HttpResponse.ResponseInfo;
 import java.net.http.HttpTimeoutException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,9 +41,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 
 /**
@@ -48,19 +57,21 @@ import javax.net.ssl.SSLParameters;
  * }</pre>
  *
  * <p><b>Guarantee.</b> A request goes to an available instance. If the connection cannot be established, nothing was
- * sent, and the request is retried on another instance. A request is never sent twice, unless
- * {@link #withIdempotentRetries} allows that for idempotent methods. The timeout of a request covers all attempts
- * together.
+ * sent, and the request goes to another instance. A GET or HEAD request is also repeated at another instance after a
+ * server error or a broken connection, within a retry budget. Other requests are never sent twice, unless
+ * {@link #withIdempotentRetries} allows that. The timeout of a request covers all attempts together.
  *
- * <p><b>Limit.</b> A request fails if its instance crashes while processing it. The request goes to the port that is
- * named after the URL's scheme, or to the main port if there is no such port. Certificates are verified against the
- * host of the instance.
+ * <p><b>Limit.</b> A request that cannot be repeated fails if its instance crashes while processing it. The request
+ * goes to the port that is named after the URL's scheme, or to the main port if there is no such port. Certificates are
+ * verified against the host of the instance.
  *
  * <p>This class is thread-safe. The wrapped client sends the requests, and the caller still owns that client.
  */
 public final class DiscoveryHttpClient extends HttpClient {
     /** Methods that are safe to repeat (RFC 9110, 9.2.2). */
     private static final Set<String> IDEMPOTENT_METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE");
+
+    private static final Executor PROBES = CallbackThreadPool.create();
 
     private final HttpClient client;
     private final ServiceLocator locator;
@@ -81,7 +92,7 @@ public final class DiscoveryHttpClient extends HttpClient {
 
     /** Creates a client on top of an {@link HttpClient}. */
     public static DiscoveryHttpClient wrap(HttpClient client, ServiceLocator locator) {
-        return new DiscoveryHttpClient(client, locator, any -> true, Set.of());
+        return new DiscoveryHttpClient(client, locator, any -> true, BalancedCall.SAFE_METHODS);
     }
 
     /**
@@ -94,8 +105,8 @@ public final class DiscoveryHttpClient extends HttpClient {
     }
 
     /**
-     * Returns a client that retries a GET, HEAD, OPTIONS, TRACE, PUT or DELETE request on another instance if it
-     * receives no response. Reuse the returned client, because it learns which instances fail.
+     * Returns a client that repeats failed OPTIONS, TRACE, PUT and DELETE requests as it repeats GET and HEAD requests.
+     * Reuse the returned client, because it learns which instances fail.
      */
     public DiscoveryHttpClient withIdempotentRetries() {
         return new DiscoveryHttpClient(client, locator, filter, IDEMPOTENT_METHODS);
@@ -136,13 +147,14 @@ public final class DiscoveryHttpClient extends HttpClient {
     /** Sends the request asynchronously. Cancelling the future cancels the request. */
     @Override
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
-        return new FailoverExchange<>(request, resolved -> client.sendAsync(resolved, handler)).start();
+        return new FailoverExchange<>(request, handler, client::sendAsync).start();
     }
 
     @Override
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(
             HttpRequest request, BodyHandler<T> handler, PushPromiseHandler<T> pushes) {
-        return new FailoverExchange<>(request, resolved -> client.sendAsync(resolved, handler, pushes)).start();
+        return new FailoverExchange<>(request, handler, (resolved, body) -> client.sendAsync(resolved, body, pushes))
+                .start();
     }
 
     @Override
@@ -195,13 +207,30 @@ public final class DiscoveryHttpClient extends HttpClient {
         return client.executor();
     }
 
+    private interface Sender<T> {
+        CompletableFuture<HttpResponse<T>> send(HttpRequest request, BodyHandler<T> handler);
+    }
+
+    /** A request body that records whether the client has begun to send it. */
+    private record ObservedBody(BodyPublisher body, AtomicBoolean isRead) implements BodyPublisher {
+        @Override
+        public long contentLength() {
+            return body.contentLength();
+        }
+
+        @Override
+        public void subscribe(Flow.Subscriber<? super ByteBuffer> subscriber) {
+            isRead.set(true);
+            body.subscribe(subscriber);
+        }
+    }
+
     /**
      * Sends a request to an instance and, while retries are allowed, to other instances until one responds.
      *
      * <p>Only one attempt runs at a time; the thread that completes it starts the next one.
      */
     private final class FailoverExchange<T> {
-        private static final int MAX_ATTEMPTS = 3;
 
         /**
          * How long a request waits for the registry's first response, unless its own timeout is shorter. It fails
@@ -209,18 +238,17 @@ public final class DiscoveryHttpClient extends HttpClient {
          */
         private static final Duration INITIAL_TIMEOUT = Duration.ofSeconds(30);
 
-        private static final int SERVER_ERROR = 500;
-
         private final long startedNanos = System.nanoTime();
         private final HttpRequest request;
         private final ServiceView view;
         private final ServiceLoadBalancer balancer;
-        private final Function<HttpRequest, CompletableFuture<HttpResponse<T>>> sender;
-        private final Set<String> tried = new HashSet<>();
+        private final BodyHandler<T> handler;
+        private final Sender<T> sender;
+        private final BalancedCall call;
         private final CompletableFuture<HttpResponse<T>> result = new CompletableFuture<>();
 
         /** @throws IllegalArgumentException if the URL has a port, since that comes from the registry */
-        FailoverExchange(HttpRequest request, Function<HttpRequest, CompletableFuture<HttpResponse<T>>> sender) {
+        FailoverExchange(HttpRequest request, BodyHandler<T> handler, Sender<T> sender) {
             if (request.uri().getPort() >= 0) {
                 throw new IllegalArgumentException(
                         "a service URL must not have a port, because the registry provides it; remove the port from "
@@ -228,7 +256,11 @@ public final class DiscoveryHttpClient extends HttpClient {
             }
             String service = request.uri().getHost();
             this.request = request;
+            this.handler = handler;
             this.sender = sender;
+            // A body of unknown length is a stream, which may be readable only once.
+            this.call = BalancedCall.http(
+                    request.method(), request.uri(), retriedMethods.contains(request.method()) && bodyLength() >= 0);
             this.view = locator.service(service);
             this.balancer = balancers.computeIfAbsent(
                     service, name -> view.balancer(view.options().withFilter(filter)));
@@ -240,7 +272,7 @@ public final class DiscoveryHttpClient extends HttpClient {
                     .orElse(INITIAL_TIMEOUT);
             whenDone(view.whenAvailable(timeout), (snapshot, failure) -> {
                 if (failure == null) {
-                    sendToNext(() -> detach(view.explain().thenAccept(this::failUnavailable)));
+                    sendToNext();
                 } else {
                     failUnavailable(CompletionCause.of(failure));
                 }
@@ -254,61 +286,107 @@ public final class DiscoveryHttpClient extends HttpClient {
             result.completeExceptionally(exception);
         }
 
-        /** @param otherwise called if there is no other instance */
-        private void sendToNext(Runnable otherwise) {
-            Optional<WeightedInstance> next = tried.isEmpty()
-                    ? balancer.choose(LoadBalancingStrategy.minLoaded())
-                    : balancer.chooseAmong(instance -> !tried.contains(instance.id()));
-            next.ifPresentOrElse(this::send, otherwise);
+        private long bodyLength() {
+            return request.bodyPublisher().map(BodyPublisher::contentLength).orElse(0L);
         }
 
-        private void send(WeightedInstance instance) {
-            tried.add(instance.instance().id());
-            PickedInstance pick = balancer.startCall(instance);
-            CompletableFuture<HttpResponse<T>> sent;
-            try {
-                sent = sender.apply(requestTo(instance.instance()));
-            } catch (RuntimeException invalid) {
-                pick.cancelled();
-                result.completeExceptionally(invalid);
+        private void sendToNext() {
+
+            if (result.isDone()) {
                 return;
             }
-            whenDone(result, (response, failure) -> sent.cancel(true));
-            whenDone(sent, (response, failure) -> {
-                if (result.isDone()) {
-                    pick.cancelled();
-                } else if (failure == null) {
-                    complete(response, pick);
-                } else {
-                    pick.failed();
-                    failOver(CompletionCause.of(failure));
+            try {
+                call.choose(balancer, LoadBalancingStrategy.minLoaded(), any -> true)
+                        .ifPresentOrElse(
+                                attempt -> new Transmission().send(attempt.start()),
+                                () -> detach(view.explain().thenAccept(this::failUnavailable)));
+            } catch (RuntimeException invalid) {
+                call.cancel();
+                result.completeExceptionally(invalid);
+            }
+        }
+
+        /** One attempt. The application's handler sees only the response that is returned to the application. */
+        private final class Transmission {
+            private final AtomicBoolean isBodyRead = new AtomicBoolean();
+            /** Set by whichever comes first: the headers of the response, or the end of the exchange. */
+            private final AtomicBoolean isDecided = new AtomicBoolean();
+
+            private volatile boolean isSuperseded;
+
+            void send(ServiceInstance instance) {
+                HttpRequest.Builder builder = requestTo(instance);
+                request.bodyPublisher()
+                        .ifPresent(body -> builder.method(request.method(), new ObservedBody(body, isBodyRead)));
+                HttpRequest resolved = builder.build();
+                CompletableFuture<HttpResponse<T>> sent = sender.send(resolved, this::onHeaders);
+                whenDone(result, (response, failure) -> sent.cancel(true));
+                whenDone(sent, (response, failure) -> {
+                    if (isSuperseded) {
+                        return;
+                    }
+                    if (failure == null) {
+                        call.finish(Result.SUCCESS);
+                        result.complete(response);
+                    } else {
+                        Throwable cause = CompletionCause.of(failure);
+                        detach(classify(cause, resolved.uri()).thenAccept(kind -> onFailure(kind, cause)));
+                    }
+                });
+            }
+
+            // The body of a superseded response is null, and nobody reads it.
+            @SuppressWarnings("NullAway")
+            private BodySubscriber<T> onHeaders(ResponseInfo response) {
+                if (isDecided.getAndSet(true)) {
+                    return BodySubscribers.replacing(null);
                 }
-            });
-        }
-
-        private void complete(HttpResponse<T> response, PickedInstance pick) {
-            if (response.statusCode() >= SERVER_ERROR) {
-                pick.failed();
-            } else {
-                pick.succeeded();
+                Result kind = Result.ofHttpStatus(response.statusCode());
+                if (kind == Result.SUCCESS || !call.finish(kind)) {
+                    return handler.apply(response);
+                }
+                isSuperseded = true;
+                sendToNext();
+                return BodySubscribers.replacing(null);
             }
-            result.complete(response);
-        }
 
-        private void failOver(Throwable failure) {
-            boolean hasTime = timeLeft().filter(left -> left.toMillis() <= 0).isEmpty();
-            if (hasTime && tried.size() < MAX_ATTEMPTS && isRetryable(failure)) {
-                sendToNext(() -> result.completeExceptionally(failure));
-            } else {
-                result.completeExceptionally(failure);
+            private void onFailure(Result kind, Throwable cause) {
+                if (call.finish(kind)
+                        && timeLeft().filter(left -> left.toMillis() <= 0).isEmpty()) {
+                    sendToNext();
+                } else {
+                    result.completeExceptionally(cause);
+                }
             }
-        }
 
-        private boolean isRetryable(Throwable failure) {
-            // With redirects, the failed connection may be the second one, after the first request was processed.
-            boolean wasNotSent = client.followRedirects() == Redirect.NEVER
-                    && (failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException);
-            return wasNotSent || (failure instanceof IOException && retriedMethods.contains(request.method()));
+            private CompletableFuture<Result> classify(Throwable failure, URI url) {
+                if (result.isDone() || !(failure instanceof IOException)) {
+                    return completedFuture(Result.CANCELLED);
+                }
+                if (isDecided.getAndSet(true)) {
+                    return completedFuture(Result.FINAL_ERROR);
+                }
+                if (!(failure instanceof ConnectException
+                        || failure instanceof HttpConnectTimeoutException
+                        || (failure instanceof SSLHandshakeException && isBodyUnsent()))) {
+                    return completedFuture(failure instanceof HttpTimeoutException ? Result.TIMED_OUT : Result.BROKEN);
+                }
+                if (isBodyUnsent() || (client.followRedirects() == Redirect.NEVER && !isBodyRead.get())) {
+                    return completedFuture(Result.NOT_SENT);
+                }
+                // The failed connection may be that of a redirect, after the instance has processed the request.
+                return call.isRepeatable()
+                        ? CompletableFuture.supplyAsync(
+                                () -> Reachability.of(url.getHost(), url.getPort()) == Reachability.ACCEPTS
+                                        ? Result.BROKEN
+                                        : Result.NOT_SENT,
+                                PROBES)
+                        : completedFuture(Result.BROKEN);
+            }
+
+            private boolean isBodyUnsent() {
+                return bodyLength() != 0 && !isBodyRead.get() && !request.expectContinue();
+            }
         }
 
         /** Returns the rest of the timeout; empty if the request has none. */
@@ -317,15 +395,15 @@ public final class DiscoveryHttpClient extends HttpClient {
         }
 
         /** Returns the request to one instance, with the rest of the timeout. */
-        private HttpRequest requestTo(ServiceInstance instance) {
+        private HttpRequest.Builder requestTo(ServiceInstance instance) {
             URI uri = request.uri();
             String scheme = uri.getScheme();
             String address = instance.ports().containsKey(scheme) ? instance.address(scheme) : instance.address();
             String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
             HttpRequest.Builder copy = HttpRequest.newBuilder(request, (name, value) -> true)
                     .uri(URI.create(scheme + "://" + address + uri.getRawPath() + query));
-            timeLeft().ifPresent(copy::timeout);
-            return copy.build();
+            timeLeft().ifPresent(left -> copy.timeout(Duration.ofNanos(Math.max(1, left.toNanos()))));
+            return copy;
         }
     }
 }

@@ -4,6 +4,8 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.session.Session;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ public final class SharedSessions {
         final Session session;
         final Set<String> keys = new HashSet<>();
         int users;
+        boolean isAttended;
 
         Shared(Session session) {
             this.session = session;
@@ -78,6 +81,17 @@ public final class SharedSessions {
 
         public Session session() {
             return shared.session;
+        }
+
+        /** Lets the registry notice the end of this process, for all instances that are registered with the session. */
+        public void attend() {
+            ClusterChannel channel = client.rpc().channel();
+            synchronized (SharedSessions.this) {
+                if (!shared.isAttended && channel.mayUseExtensions()) {
+                    shared.isAttended = true;
+                    Subscription unused = shared.session.addListener(new PresenceReporter(channel));
+                }
+            }
         }
 
         /**

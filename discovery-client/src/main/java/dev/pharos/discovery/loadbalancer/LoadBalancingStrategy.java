@@ -11,19 +11,19 @@ public interface LoadBalancingStrategy {
     WeightedInstance choose(InstancePool pool);
 
     /**
-     * Returns a strategy that draws two instances by weight and picks the less loaded instance (power of two choices).
-     * This strategy is a good default, especially if calls differ in duration.
+     * Returns whether calls should stay with their instance while it stalls briefly or is on trial. They then move only
+     * while the instance is ejected or unavailable.
+     */
+    default boolean hasAffinity() {
+        return false;
+    }
+
+    /**
+     * Returns the default strategy. It picks the instances in proportion to their weights. If an instance has clearly
+     * more than its share of the calls in progress, it draws a second instance and picks the less loaded one.
      */
     static LoadBalancingStrategy minLoaded() {
-        return pool -> {
-            WeightedInstance one = pool.pickRandom();
-            WeightedInstance other = pool.pickRandom();
-            // The first draw alone chooses the site, so that each one gets its share.
-            return other.load() < one.load()
-                            && other.instance().site().equals(one.instance().site())
-                    ? other
-                    : one;
-        };
+        return InstancePool::pickLightlyLoaded;
     }
 
     /** Returns a strategy that picks a random instance, in proportion to the weights. */
@@ -46,7 +46,7 @@ public interface LoadBalancingStrategy {
      * the keys of that instance.
      */
     static LoadBalancingStrategy consistentHash(Object key) {
-        return pool -> pool.pickByHash(key);
+        return withAffinity(pool -> pool.pickByHash(key));
     }
 
     /**
@@ -56,10 +56,25 @@ public interface LoadBalancingStrategy {
      */
     static LoadBalancingStrategy sticky() {
         AtomicReference<String> lastId = new AtomicReference<>("");
-        return pool -> pool.find(Objects.requireNonNull(lastId.get())).orElseGet(() -> {
-            WeightedInstance next = pool.pickRandom();
-            lastId.set(next.instance().id());
-            return next;
-        });
+        return withAffinity(
+                pool -> pool.find(Objects.requireNonNull(lastId.get())).orElseGet(() -> {
+                    WeightedInstance next = pool.pickRandom();
+                    lastId.set(next.instance().id());
+                    return next;
+                }));
+    }
+
+    private static LoadBalancingStrategy withAffinity(LoadBalancingStrategy strategy) {
+        return new LoadBalancingStrategy() {
+            @Override
+            public WeightedInstance choose(InstancePool pool) {
+                return strategy.choose(pool);
+            }
+
+            @Override
+            public boolean hasAffinity() {
+                return true;
+            }
+        };
     }
 }

@@ -1,32 +1,44 @@
 package dev.pharos.discovery.loadbalancer;
 
+import dev.pharos.discovery.loadbalancer.EndpointHistory.Sample;
+import dev.pharos.discovery.loadbalancer.OutlierDetector.Outcome;
 import dev.pharos.formats.registry.ServiceInstance;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * An instance that was picked for one call. Report the outcome of the call, because later picks depend on it. Only the
- * first report counts. Closing this object without a report counts as a success. This class is thread-safe.
+ * An instance that was picked for one call. Report the outcome as soon as the instance has responded, because later
+ * picks depend on the outcome and on the time until the report. Only the first report counts. Closing this object
+ * without a report counts as a success. This class is thread-safe.
  */
 public final class PickedInstance implements AutoCloseable {
     private final ServiceLoadBalancer balancer;
-    private final WeightedInstance instance;
+    private final ServiceInstance instance;
+    private final EndpointHistory history;
+    private final Sample sample;
     private final AtomicBoolean isReported = new AtomicBoolean();
 
-    PickedInstance(ServiceLoadBalancer balancer, WeightedInstance instance) {
+    PickedInstance(ServiceLoadBalancer balancer, ServiceInstance instance, EndpointHistory history, Sample sample) {
         this.balancer = balancer;
         this.instance = instance;
-        instance.stats().callStarted();
+        this.history = history;
+        this.sample = sample;
     }
 
     public ServiceInstance instance() {
-        return instance.instance();
+        return instance;
+    }
+
+    EndpointHistory history() {
+        return history;
+    }
+
+    Sample sample() {
+        return sample;
     }
 
     /** Reports a successful call. */
     public void succeeded() {
-        if (isReported.compareAndSet(false, true)) {
-            instance.stats().callSucceeded();
-        }
+        report(Outcome.SUCCEEDED);
     }
 
     /**
@@ -34,15 +46,22 @@ public final class PickedInstance implements AutoCloseable {
      * caused, such as an invalid request.
      */
     public void failed() {
-        if (isReported.compareAndSet(false, true)) {
-            balancer.failed(instance);
-        }
+        report(Outcome.FAILED);
     }
 
-    /** Reports that the call was cancelled or never made. This counts as neither a success nor a failure. */
+    /** Reports that no connection to the instance could be established, which ejects the instance immediately. */
+    public void unreachable() {
+        report(Outcome.UNREACHABLE);
+    }
+
+    /** Reports that the call was cancelled or never made. It counts only if it was unusually slow until then. */
     public void cancelled() {
+        report(Outcome.CANCELLED);
+    }
+
+    private void report(Outcome outcome) {
         if (isReported.compareAndSet(false, true)) {
-            instance.stats().callCancelled();
+            balancer.endCall(this, outcome);
         }
     }
 
@@ -54,7 +73,6 @@ public final class PickedInstance implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "PickedInstance " + instance().service() + "/" + instance().id() + " at "
-                + instance().address();
+        return "PickedInstance " + instance.service() + "/" + instance.id() + " at " + instance.address();
     }
 }

@@ -1,16 +1,19 @@
 package dev.pharos.discovery.loadbalancer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pharos.discovery.loadbalancer.EndpointHistory.Sample;
+import dev.pharos.discovery.loadbalancer.OutlierDetector.Outcome;
 import dev.pharos.discovery.metrics.DiscoveryMeter;
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.formats.registry.FailoverPolicy;
 import dev.pharos.formats.registry.ServiceInstance;
-import dev.pharos.formats.registry.SiteShare;
+import dev.pharos.wire.Internal;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -18,41 +21,79 @@ import java.util.stream.Stream;
 /**
  * A client-side load balancer that picks an instance of a service for each call.
  *
- * <p>An instance that fails several times in a row is ejected temporarily, up to a maximum fraction of all instances. A
- * new instance receives a gradually increasing share of the calls.
+ * <p>Healthy instances receive the shares that their weights and zones give them, and the share of a new instance grows
+ * gradually. An instance that fails or is slow compared with its peers is ejected within a few calls, and returns
+ * through single trial calls. See {@link OutlierDetectionOptions} for the limits.
  *
  * <p>Instances that the registry has lost, but that self-preservation keeps, receive only the calls that would overload
- * the registered instances. Such an instance is ejected after a single failure.
+ * the registered instances.
  *
- * <p>This class is thread-safe. Picking takes no lock and makes no remote call.
+ * <p>This class is thread-safe. Picking makes no remote call.
  */
 public final class ServiceLoadBalancer {
     private static final long SLOW_START_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final double MIN_SLOW_START_FACTOR = 0.1;
+
     private final Supplier<ServiceSnapshot> source;
     private final LoadBalancerOptions options;
-    private final Consumer<DiscoveryMeter> metrics;
-    private final LoadBalancingStrategy defaultStrategy = LoadBalancingStrategy.minLoaded();
-    private final Map<String, CallStats> callStats = new ConcurrentHashMap<>();
-    private volatile CachedPool cachedPool = new CachedPool(ServiceSnapshot.EMPTY, Optional.empty(), Long.MAX_VALUE);
+    private final Listener listener;
+    private final Environment environment;
+    private final OutlierDetector detector;
+    private final RetryBudget retryBudget = new RetryBudget();
+    private final AtomicInteger activeCalls = new AtomicInteger();
 
-    /** @param validUntilNanos when the share of an instance next changes by itself, on the monotonic clock */
-    private record CachedPool(ServiceSnapshot snapshot, Optional<InstancePool> pool, long validUntilNanos) {}
+    @GuardedBy("this")
+    private final Map<RegistrationKey, CallStats> callStats = new HashMap<>();
+
+    private volatile Pools pools = new Pools(ServiceSnapshot.EMPTY, List.of(), 0);
+
+    /**
+     * Receives the events of a load balancer. Its methods must not block.
+     *
+     * @hidden
+     */
+    @Internal
+    public interface Listener {
+        void count(DiscoveryMeter meter);
+
+        /** Called when a call could not connect to an instance. */
+        default void onUnreachable(ServiceInstance instance) {}
+    }
+
+    /** An instance that has restarted under the same ID starts without a record. */
+    private record RegistrationKey(String id, String host, Map<String, Integer> ports, Instant registeredAt) {
+        static RegistrationKey of(ServiceInstance instance) {
+            return new RegistrationKey(instance.id(), instance.host(), instance.ports(), instance.registeredAt());
+        }
+    }
+
+    /**
+     * @param tiers ever larger pools, each of which is used only if the previous one has no suitable instance
+     * @param validUntil when the share of an instance next changes by itself
+     */
+    private record Pools(ServiceSnapshot snapshot, List<InstancePool> tiers, long validUntil) {}
 
     public ServiceLoadBalancer(Supplier<ServiceSnapshot> source, LoadBalancerOptions options) {
         this(source, options, meter -> {});
     }
 
     /**
-     * Creates a load balancer that reports metrics.
+     * Creates a load balancer that reports its events.
      *
-     * @param metrics a callback that is invoked for each pick and must not block
+     * @hidden
      */
-    public ServiceLoadBalancer(
-            Supplier<ServiceSnapshot> source, LoadBalancerOptions options, Consumer<DiscoveryMeter> metrics) {
+    @Internal
+    public ServiceLoadBalancer(Supplier<ServiceSnapshot> source, LoadBalancerOptions options, Listener listener) {
+        this(source, options, listener, Environment.system());
+    }
+
+    ServiceLoadBalancer(
+            Supplier<ServiceSnapshot> source, LoadBalancerOptions options, Listener listener, Environment environment) {
         this.source = source;
         this.options = options;
-        this.metrics = metrics;
+        this.listener = listener;
+        this.environment = environment;
+        this.detector = new OutlierDetector(
+                options.outlierDetection(), environment, () -> listener.count(DiscoveryMeter.EJECTIONS));
     }
 
     /**
@@ -60,196 +101,138 @@ public final class ServiceLoadBalancer {
      * available. Report the outcome of your call to the returned object.
      */
     public Optional<PickedInstance> pick() {
-        return pick(defaultStrategy);
+        return pick(LoadBalancingStrategy.minLoaded());
     }
 
     /** Picks an instance with the given strategy. */
     public Optional<PickedInstance> pick(LoadBalancingStrategy strategy) {
-        return choose(strategy).map(this::startCall);
+        long now = now();
+        return choose(strategy, any -> true, now).map(instance -> startCall(instance, 0, now));
     }
 
-    /**
-     * Chooses an instance without counting a call. Use this method if you learn only later whether the call is made,
-     * and then call {@link #startCall}.
-     */
-    public Optional<WeightedInstance> choose(LoadBalancingStrategy strategy) {
-        Optional<InstancePool> pool = pool();
-        if (pool.isEmpty()) {
-            metrics.accept(DiscoveryMeter.NO_INSTANCE);
+    long now() {
+        return environment.now();
+    }
+
+    /** Chooses among the candidates. A paused or ejected instance is chosen only if there is no other one. */
+    Optional<WeightedInstance> choose(
+            LoadBalancingStrategy strategy, Predicate<WeightedInstance> candidates, long now) {
+        List<InstancePool> tiers = tiers(now);
+        if (tiers.isEmpty()) {
+            listener.count(DiscoveryMeter.NO_INSTANCE);
+            return Optional.empty();
         }
-        return pool.map(strategy::choose);
-    }
-
-    /**
-     * Chooses by weight among the instances that match the predicate, without counting a call. This method is meant for
-     * retries and for frameworks that filter instances. The result is empty if every matching instance is unavailable,
-     * ejected, or outside a preferred zone that receives all calls.
-     */
-    public Optional<WeightedInstance> chooseAmong(Predicate<ServiceInstance> candidates) {
-        List<WeightedInstance> allowed = pool().stream()
-                .flatMap(InstancePool::stream)
-                .filter(one -> candidates.test(one.instance()))
-                .toList();
-        return allowed.isEmpty() ? Optional.empty() : Optional.of(new InstancePool(allowed).pickRandom());
-    }
-
-    private Optional<InstancePool> pool() {
-        CachedPool current = cachedPool;
-        ServiceSnapshot snapshot = source.get();
-        if (current.snapshot() != snapshot || System.nanoTime() - current.validUntilNanos() >= 0) {
-            current = rebuildPool(snapshot, System.nanoTime());
+        boolean hasOtherZones = !options.zone().isEmpty() && tiers.size() > 2;
+        WeightedInstance first = strategy.choose(tiers.get(hasOtherZones && detector.needsMorePeers(now) ? 1 : 0));
+        if (candidates.test(first) && (detector.admit(first.stats(), now) || strategy.hasAffinity())) {
+            return Optional.of(first);
         }
-        return current.pool();
+        Predicate<WeightedInstance> isReady =
+                candidates.and(one -> !one.stats().isEjected() && !one.stats().isPaused(now));
+        // Each refusal has paused an instance, so the candidates run out.
+        Optional<WeightedInstance> next;
+        do {
+            next = chooseFromTiers(strategy, isReady, now);
+        } while (next.isPresent() && !detector.admit(next.get().stats(), now));
+        return next.or(() -> chooseFromTiers(strategy, candidates, now));
     }
 
-    /**
-     * Records the start of a call to the instance with this id. The result is empty if the instance is no longer
-     * registered.
-     */
-    public Optional<PickedInstance> startCall(String id) {
-        return source.get().find(id).map(instance -> startCall(weighted(instance, System.currentTimeMillis())));
-    }
-
-    /** Records the start of a call to the chosen instance. */
-    public PickedInstance startCall(WeightedInstance instance) {
-        metrics.accept(DiscoveryMeter.PICKS);
-        return new PickedInstance(this, instance);
-    }
-
-    private synchronized CachedPool rebuildPool(ServiceSnapshot known, long nanos) {
-        ServiceSnapshot snapshot = known.forFilter(options.filter());
-        if (known != cachedPool.snapshot()) {
-            callStats.keySet().removeIf(id -> snapshot.find(id).isEmpty());
-        }
-        long nowMillis = System.currentTimeMillis();
-        List<WeightedInstance> available = snapshot.available().stream()
-                .filter(options.filter())
-                .map(instance -> weighted(instance, nowMillis))
-                .toList();
-        List<WeightedInstance> healthy =
-                available.stream().filter(one -> !one.stats().isEjected(nanos)).toList();
-        // A failing instance is better than none.
-        List<WeightedInstance> preferred =
-                preferZone(snapshot, healthy.isEmpty() ? available : preferRegistered(snapshot, healthy));
-        Optional<InstancePool> pool = preferred.isEmpty() ? Optional.empty() : Optional.of(new InstancePool(preferred));
-        cachedPool = new CachedPool(known, pool, nextChangeNanos(available, nanos));
-        return cachedPool;
-    }
-
-    private WeightedInstance weighted(ServiceInstance instance, long nowMillis) {
-        CallStats stats = callStats.computeIfAbsent(instance.id(), id -> new CallStats());
-        return new WeightedInstance(instance, instance.effectiveWeight() * slowStartFactor(instance, nowMillis), stats);
-    }
-
-    private double slowStartFactor(ServiceInstance instance, long nowMillis) {
-        double slowStartMillis = options.slowStart().toMillis();
-        double ageMillis = nowMillis - instance.registeredAt().toEpochMilli();
-        return slowStartMillis == 0 ? 1 : Math.max(MIN_SLOW_START_FACTOR, Math.min(1, ageMillis / slowStartMillis));
-    }
-
-    private static long nextChangeNanos(List<WeightedInstance> available, long nanos) {
-        long next = nanos + TimeUnit.MINUTES.toNanos(1);
-        for (WeightedInstance one : available) {
-            if (one.stats().isEjected(nanos)) {
-                next = Math.min(next, one.stats().ejectedUntil());
-            } else if (one.share() < one.instance().effectiveWeight()) {
-                next = Math.min(next, nanos + SLOW_START_STEP_NANOS);
+    private Optional<WeightedInstance> chooseFromTiers(
+            LoadBalancingStrategy strategy, Predicate<WeightedInstance> condition, long now) {
+        for (InstancePool tier : tiers(now)) {
+            List<WeightedInstance> matching = tier.stream().filter(condition).toList();
+            if (!matching.isEmpty()) {
+                return Optional.of(strategy.choose(poolOf(matching)));
             }
         }
-        return next;
+        return Optional.empty();
     }
 
-    private static List<WeightedInstance> preferRegistered(
-            ServiceSnapshot snapshot, List<WeightedInstance> candidates) {
-        return prefer(
-                one -> !snapshot.preserved().contains(one.instance().id()), share(candidates, any -> true), candidates);
+    boolean hasInstance(Predicate<WeightedInstance> condition) {
+        return tiers(now()).stream().flatMap(InstancePool::stream).anyMatch(condition);
     }
 
-    private List<WeightedInstance> preferZone(ServiceSnapshot snapshot, List<WeightedInstance> candidates) {
-        if (options.zone().isEmpty()) {
-            return candidates;
+    private List<InstancePool> tiers(long now) {
+        Pools current = pools;
+        return isValid(current, now) ? current.tiers() : rebuildPools(now).tiers();
+    }
+
+    private boolean isValid(Pools current, long now) {
+        return current.snapshot() == source.get() && now < current.validUntil() && !detector.needsReview(now);
+    }
+
+    private synchronized Pools rebuildPools(long now) {
+        if (isValid(pools, now)) {
+            return pools;
         }
-        double usualShare = snapshot.instances().stream()
-                .filter(options.filter())
-                .filter(instance -> instance.site().equals(SiteShare.LOCAL) && isInPreferredZone(instance))
-                .mapToDouble(ServiceInstance::weight)
-                .sum();
-        if (snapshot.sites().isEmpty()) {
-            return prefer(one -> isInPreferredZone(one.instance()), usualShare, candidates);
-        }
-        // Zones divide the calls that stay in this site, and leave the shares of the others as they are.
-        Predicate<WeightedInstance> isLocal = one -> one.instance().site().equals(SiteShare.LOCAL);
-        List<WeightedInstance> local = prefer(
-                one -> isInPreferredZone(one.instance()),
-                usualShare,
-                candidates.stream().filter(isLocal).toList());
-        double factor = share(candidates, isLocal) / share(local, isLocal);
-        return Stream.concat(
-                        local.stream()
-                                .map(one -> new WeightedInstance(one.instance(), one.share() * factor, one.stats())),
-                        candidates.stream().filter(isLocal.negate()))
+        ServiceSnapshot known = source.get();
+        ServiceSnapshot snapshot = known.forFilter(options.filter());
+        callStats
+                .keySet()
+                .removeIf(
+                        key -> !snapshot.find(key.id()).map(RegistrationKey::of).equals(Optional.of(key)));
+        TrafficShares shares = new TrafficShares(snapshot, options);
+        long nowMillis = environment.wallClock().millis();
+        List<WeightedInstance> available = shares.available(this::statsOf, nowMillis);
+        detector.review(available, now);
+        List<WeightedInstance> reachable =
+                available.stream().filter(one -> !one.stats().isUnreachable()).toList();
+        List<WeightedInstance> healthy = TrafficShares.trusted(
+                reachable.stream().filter(one -> !one.stats().isEjected()).toList());
+        List<InstancePool> tiers = Stream.of(shares.preferred(healthy), healthy, reachable, available)
+                .filter(tier -> !tier.isEmpty())
+                .map(this::poolOf)
                 .toList();
+        pools = new Pools(known, tiers, shares.hasSlowStart(nowMillis) ? now + SLOW_START_STEP_NANOS : Long.MAX_VALUE);
+        return pools;
     }
 
-    /**
-     * Prefers some instances. The other instances receive only the calls that exceed the preferred capacity.
-     *
-     * @param usualShare the total weight of the preferred instances when all are available
-     */
-    private static List<WeightedInstance> prefer(
-            Predicate<WeightedInstance> isPreferred, double usualShare, List<WeightedInstance> candidates) {
-        double own = share(candidates, isPreferred);
-        double others = share(candidates, isPreferred.negate());
-        double keptShare = usualShare == 0 ? 0 : Math.min(1, FailoverPolicy.MAX_LOAD_FACTOR * own / usualShare);
-        if (keptShare == 0 || others == 0) {
-            return candidates;
+    private synchronized CallStats statsOf(ServiceInstance instance) {
+        return callStats.computeIfAbsent(RegistrationKey.of(instance), key -> new CallStats());
+    }
+
+    private InstancePool poolOf(List<WeightedInstance> instances) {
+        return new InstancePool(instances, activeCalls, environment.random());
+    }
+
+    /** @param endpoint a hash of what is called. Only calls to the same endpoint in the same site are compared */
+    PickedInstance startCall(WeightedInstance chosen, int endpoint, long now) {
+        listener.count(DiscoveryMeter.PICKS);
+        EndpointHistory history =
+                detector.historyOf(endpoint + chosen.instance().site().hashCode());
+        PickedInstance call = new PickedInstance(this, chosen.instance(), history, new Sample(chosen.stats(), now));
+        activeCalls.incrementAndGet();
+        chosen.stats().callStarted(call);
+        return call;
+    }
+
+    void endCall(PickedInstance call, Outcome outcome) {
+        activeCalls.decrementAndGet();
+        detector.record(call, outcome, now());
+        if (outcome == Outcome.FAILED || outcome == Outcome.UNREACHABLE) {
+            listener.count(DiscoveryMeter.FAILURES);
         }
-        double factor = (1 - keptShare) / keptShare * own / others;
-        return candidates.stream()
-                .map(one -> isPreferred.test(one)
-                        ? one
-                        : new WeightedInstance(one.instance(), one.share() * factor, one.stats()))
-                .filter(one -> one.share() > 0)
-                .toList();
-    }
-
-    private static double share(List<WeightedInstance> candidates, Predicate<WeightedInstance> filter) {
-        return candidates.stream()
-                .filter(filter)
-                .mapToDouble(WeightedInstance::share)
-                .sum();
-    }
-
-    private boolean isInPreferredZone(ServiceInstance instance) {
-        return instance.attributes().zone().equals(options.zone());
-    }
-
-    void failed(WeightedInstance instance) {
-        OutlierDetectionOptions outlierDetection = options.outlierDetection();
-        metrics.accept(DiscoveryMeter.FAILURES);
-        boolean isPreserved =
-                cachedPool.snapshot().preserved().contains(instance.instance().id());
-        if (instance.stats().callFailed() >= (isPreserved ? 1 : outlierDetection.consecutiveFailures())
-                && outlierDetection.consecutiveFailures() > 0) {
-            eject(instance, outlierDetection, System.nanoTime());
+        if (outcome == Outcome.UNREACHABLE) {
+            listener.onUnreachable(call.instance());
         }
     }
 
-    private synchronized void eject(WeightedInstance instance, OutlierDetectionOptions outlierDetection, long nanos) {
-        ServiceSnapshot snapshot = cachedPool.snapshot();
-        long ejected = callStats.entrySet().stream()
-                .filter(entry -> entry.getValue().isEjected(nanos)
-                        && !snapshot.preserved().contains(entry.getKey()))
-                .count();
-        boolean isPreserved = snapshot.preserved().contains(instance.instance().id());
-        if (isPreserved
-                || ejected + 1
-                        <= outlierDetection.maxEjectedShare()
-                                * (snapshot.size() - snapshot.preserved().size())) {
-            instance.stats().eject(nanos, outlierDetection.baseEjectionTime().toNanos());
-            metrics.accept(DiscoveryMeter.EJECTIONS);
-            rebuildPool(snapshot, nanos);
+    boolean isLost(ServiceInstance instance) {
+        return pools.snapshot().preserved().contains(instance.id());
+    }
+
+    RetryBudget retryBudget() {
+        return retryBudget;
+    }
+
+    /** Returns whether a failed call may be repeated once more, and charges the budget if so. */
+    boolean tryRetry(PickedInstance failed, int retriesSoFar) {
+        boolean isAllowed =
+                retriesSoFar < options.maxRetries() && !detector.isUsualFailure(failed) && retryBudget.tryRetry(now());
+        if (isAllowed) {
+            listener.count(DiscoveryMeter.RETRIES);
         }
+        return isAllowed;
     }
 
     @Override

@@ -11,6 +11,10 @@ import dev.pharos.formats.registry.ServiceInstance;
 public record WeightedInstance(ServiceInstance instance, double share, CallStats stats) {
     /** Returns this process's load on the instance, relative to its share. */
     double load() {
-        return (stats.load() + 1) / share;
+        return stats.activeCalls() / share;
+    }
+
+    WeightedInstance scaled(double factor) {
+        return new WeightedInstance(instance, share * factor, stats);
     }
 }

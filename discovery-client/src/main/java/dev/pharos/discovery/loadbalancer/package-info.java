@@ -1,11 +1,9 @@
 /**
  * Client-side load balancing: {@link ServiceLoadBalancer} with its strategies, and outlier detection.
  *
- * <pre>
- *   available --consecutive failures--&gt; ejected --ejection time--&gt; available
- * </pre>
- *
- * <p>Any thread may pick an instance without taking a lock. Only one thread at a time rebuilds the pool of instances.
+ * <p>{@code TrafficShares} decides which share of the calls an instance should get, and {@code OutlierDetector} decides
+ * which instances get none for now. {@code BalancedCall} has the rules for failover and retries, which the adapters for
+ * HTTP, gRPC and Spring share.
  */
 @NullMarked
 package dev.pharos.discovery.loadbalancer;

@@ -8,7 +8,9 @@ public enum DiscoveryMeter {
     NO_INSTANCE("picks.misses", Type.COUNTER),
     /** Picks that were reported as failed. */
     FAILURES("picks.failures", Type.COUNTER),
-    /** Ejections of failing instances (outlier detection). */
+    /** Requests that were sent, failed, and were repeated at another instance. */
+    RETRIES("retries", Type.COUNTER),
+    /** Ejections of failing or slow instances (outlier detection). */
     EJECTIONS("ejections", Type.COUNTER),
     /** Lost instances that self-preservation kept. */
     PRESERVED("losses.held", Type.COUNTER),

@@ -1,6 +1,7 @@
 package dev.pharos.discovery.model;
 
 import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.Presence;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.formats.registry.SiteShare;
@@ -138,9 +139,24 @@ public final class ServiceSnapshot {
         return sites == null ? List.of() : sites.standby();
     }
 
-    /** Returns this snapshot if an available instance matches the filter, and {@link #withoutFailover} otherwise. */
+    /**
+     * Returns this snapshot if an available instance matches the filter. Otherwise, it returns
+     * {@link #withoutFailover}, in which matching instances that were avoided on suspicion alone are available again.
+     */
     public ServiceSnapshot forFilter(Predicate<ServiceInstance> filter) {
-        return sites == null || available().stream().anyMatch(filter) ? this : sites.stored();
+        if (available().stream().anyMatch(filter)) {
+            return this;
+        }
+        if (sites != null) {
+            return sites.stored().forFilter(filter);
+        }
+        ServiceSnapshot result = this;
+        for (ServiceInstance instance : instances()) {
+            if (Presence.of(instance) == Presence.AVOIDED && filter.test(instance)) {
+                result = result.with(Presence.asLastResort(instance));
+            }
+        }
+        return result;
     }
 
     /** Returns the service as it would be without failover to other sites. */

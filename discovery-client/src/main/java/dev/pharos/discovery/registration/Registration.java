@@ -8,7 +8,11 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.watch.SelectiveListener;
+import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.Compare.Operator;
+import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.Txn;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.model.CallFailedException;
@@ -29,6 +33,7 @@ import dev.pharos.discovery.metrics.DiscoveryMetrics;
 import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.model.DiscoveryException.Reason;
 import dev.pharos.discovery.registration.AddressDetector.DetectedAddress;
+import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
 import dev.pharos.formats.internal.ConsumerAck;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.DiscoveryKeys;
@@ -36,6 +41,7 @@ import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.FailoverPolicy;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.Presence;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.PersistentKey;
@@ -65,8 +71,9 @@ import java.util.function.UnaryOperator;
  * reach the cluster. The registration is restored if its lease is lost, if the whole cluster was down, or if another
  * client deletes the key.
  *
- * <p><b>Limit.</b> Consumers notice that an application has crashed one TTL after its last keep-alive. An instance that
- * is registered without a port receives no calls until the port is detected. {@link #problem} explains what is missing.
+ * <p><b>Limit.</b> Consumers notice within two seconds that this process has crashed. If it hangs, if its machine
+ * fails, or if the registry is etcd, they notice one TTL after its last keep-alive. An instance that is registered
+ * without a port receives no calls until the port is detected. {@link #problem} explains what is missing.
  *
  * <p><b>Design.</b> A {@link PersistentKey} keeps the record in the registry, using a session that the registrations of
  * a client share. The status in the record is the worst of three inputs: the status that the application set, the
@@ -158,6 +165,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         this.keyName = keys.key(instance.service(), KeyType.INSTANCE, instance.id());
         this.sessionUse = sessions.use(request.options().ttl(), keyName);
         this.session = sessionUse.session();
+        if (options.lifetime() != Lifetime.OTHER_PROCESS) {
+            sessionUse.attend();
+        }
         warn(address.problem());
         if (!published.isMissingPort()) {
             portKnown.complete(null);
@@ -395,7 +405,26 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                 }
             }
         }
+        if (state == PersistentKeyState.OWNED_BY_OTHER) {
+            removeCrashedPredecessor();
+        }
         notifyListeners();
+    }
+
+    /** A restarted process need not wait for the lease of its predecessor. If this fails, it waits after all. */
+    private void removeCrashedPredecessor() {
+        ServiceInstance own = instance();
+        detach(client.kv()
+                .async()
+                .get(Get.key(keyName))
+                .thenAccept(found -> found.first()
+                        .filter(pair ->
+                                Presence.of(DiscoveryJsonCodec.decodeInstance(own.service(), own.id(), pair.value()))
+                                        == Presence.CRASHED)
+                        .ifPresent(pair -> detach(client.kv()
+                                .async()
+                                .commit(Txn.when(Compare.modRevision(keyName, Operator.EQUAL, pair.modRevision()))
+                                        .then(Delete.key(keyName)))))));
     }
 
     private void notifyListeners() {
@@ -431,7 +460,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     /**
      * Deregisters the instance gracefully. This method sets the status to {@code DRAINING}, waits until all consumers
      * have seen the change or the drain timeout has elapsed, and then deletes the key. Finish the calls in progress
-     * after this method returns. This method is idempotent.
+     * after this method returns. If the registration is already being closed, for example by the shutdown hook, this
+     * method waits for that.
      */
     @Override
     public void close() {
@@ -454,16 +484,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
      * no acknowledgements.
      */
     public void close(DrainMode mode) {
-        synchronized (this) {
-            if (closed) {
-                return;
-            }
-            // The id may belong to a successor by now.
-            key.cancelTakeOver();
-            published.startDraining();
-            write();
-            closed = true;
-            leaseSubscription.close();
+        if (!startDraining()) {
+            deregistered.join();
+            return;
         }
         try {
             monitor.ifPresent(HealthMonitor::close);
@@ -478,6 +501,19 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         } finally {
             deregistered.complete(null);
         }
+    }
+
+    private synchronized boolean startDraining() {
+        if (closed) {
+            return false;
+        }
+        // The id may belong to a successor by now.
+        key.cancelTakeOver();
+        published.startDraining();
+        write();
+        closed = true;
+        leaseSubscription.close();
+        return true;
     }
 
     /**
@@ -673,7 +709,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "{0} is stopping and may still receive calls, because not all consumers acknowledged its drain"
-                                + " within {1} ms; look for an overloaded consumer, or increase the drain timeout",
+                                + " within {1} ms; look for an overloaded consumer, or increase the drain timeout"
+                                + " to the time for which DNS, Consul or Eureka clients cache instances",
                         label,
                         Long.toString(options.drainTimeout().toMillis()));
             }

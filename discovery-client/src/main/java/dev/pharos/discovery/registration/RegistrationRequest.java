@@ -2,6 +2,7 @@ package dev.pharos.discovery.registration;
 
 import dev.pharos.discovery.health.HealthCheck;
 import dev.pharos.discovery.registration.RegistrationOptions.IdConflictPolicy;
+import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
 import dev.pharos.discovery.registration.RegistrationOptions.MissingPortPolicy;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceStatus;
@@ -108,7 +109,8 @@ public record RegistrationRequest(
                 options.drainDelay(),
                 options.idConflictPolicy(),
                 options.missingPortPolicy(),
-                options.checks()));
+                options.checks(),
+                options.lifetime()));
     }
 
     /** Sets the maximum time that closing the registration waits for all consumers to notice. */
@@ -131,7 +133,8 @@ public record RegistrationRequest(
                 delay,
                 options.idConflictPolicy(),
                 options.missingPortPolicy(),
-                options.checks()));
+                options.checks(),
+                options.lifetime()));
     }
 
     /** Takes over the id if another process has registered it. */
@@ -142,7 +145,8 @@ public record RegistrationRequest(
                 options.drainDelay(),
                 IdConflictPolicy.TAKE_OVER,
                 options.missingPortPolicy(),
-                options.checks()));
+                options.checks(),
+                options.lifetime()));
     }
 
     /** Registers without a port, for applications that receive no calls but should be visible in the registry. */
@@ -153,7 +157,8 @@ public record RegistrationRequest(
                 options.drainDelay(),
                 options.idConflictPolicy(),
                 MissingPortPolicy.NO_PORT,
-                options.checks());
+                options.checks(),
+                options.lifetime());
         return new RegistrationRequest(service, id, host, Map.of(), attributes, weight, status, portless);
     }
 
@@ -165,7 +170,20 @@ public record RegistrationRequest(
                 options.drainDelay(),
                 options.idConflictPolicy(),
                 options.missingPortPolicy(),
-                List.of(checks)));
+                List.of(checks),
+                options.lifetime()));
+    }
+
+    /** Sets what the end of this process means for the instance. */
+    public RegistrationRequest withLifetime(Lifetime lifetime) {
+        return withOptions(new RegistrationOptions(
+                options.ttl(),
+                options.drainTimeout(),
+                options.drainDelay(),
+                options.idConflictPolicy(),
+                options.missingPortPolicy(),
+                options.checks(),
+                lifetime));
     }
 
     boolean takesOver() {

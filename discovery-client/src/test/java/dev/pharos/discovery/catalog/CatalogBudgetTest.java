@@ -193,7 +193,7 @@ final class CatalogBudgetTest {
                 new SelfPreservation(SelfPreservationOptions.defaults(), budget.openForLost("evil"));
         for (int i = 0; i < 100; i++) {
             preservation.put(DiscoveryJsonCodec.decodeInstance("evil", "" + i, Bytes.fromUtf8(LARGE)), 0);
-            preservation.remove("" + i, 0);
+            preservation.remove("" + i, false, 0);
             preservation.evaluate(0);
         }
 

@@ -103,7 +103,7 @@ final class SiteFailoverTest {
         Map<String, Double> parts = new HashMap<>();
         for (int i = 0; i < 20_000; i++) {
             parts.merge(
-                    balancer.choose(LoadBalancingStrategy.minLoaded())
+                    balancer.pick(LoadBalancingStrategy.minLoaded())
                             .orElseThrow()
                             .instance()
                             .id(),

@@ -121,13 +121,14 @@ final class FaultsTest {
     }
 
     @Test
-    void instances_that_die_together_are_kept_and_those_that_stop_together_are_not() throws InterruptedException {
+    void instances_that_fall_silent_together_are_kept_and_those_that_stop_together_are_not()
+            throws InterruptedException {
         // Only the instances that are killed may lose their lease, however slow the machine is.
         Duration ttl = Duration.ofSeconds(60);
         List<Registration> registrations = register(0, 4, ttl);
         try (JavaProcess others = startProgram(4, 10)) {
             SnapshotWaiter.awaitAvailable(view, ids(0, 10));
-            others.kill();
+            others.pause();
             ServiceSnapshot preserved = SnapshotWaiter.awaitSnapshot(
                     view, snapshot -> snapshot.preserved().equals(ids(4, 10)));
             assertThat(SnapshotWaiter.availableIds(preserved)).isEqualTo(ids(0, 10));

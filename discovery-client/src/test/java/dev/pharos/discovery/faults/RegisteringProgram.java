@@ -3,11 +3,9 @@ package dev.pharos.discovery.faults;
 import dev.pharos.client.Client;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
-import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 
@@ -20,20 +18,13 @@ final class RegisteringProgram {
         Client client = Client.connect(endpoints);
         DiscoveryClient discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
         // The hook comes first, because the program may be terminated as soon as its last instance is visible.
-        CompletableFuture<List<Registration>> registrations = new CompletableFuture<>();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            registrations.join().parallelStream().forEach(Registration::close);
-            discovery.close();
-            client.close();
-        }));
-        registrations.complete(IntStream.range(Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]))
-                .mapToObj(number -> discovery.register(RegistrationRequest.of(arguments[0])
+        IntStream.range(Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]))
+                .forEach(number -> discovery.register(RegistrationRequest.of(arguments[0])
                         .withId("i" + number)
                         .withHost("10.0.0." + number)
                         .withPort("http", 80)
                         .withTtl(Duration.parse(arguments[3]))
-                        .withDrainTimeout(Duration.ofMillis(200))))
-                .toList());
+                        .withDrainTimeout(Duration.ofMillis(200))));
         new CountDownLatch(1).await();
     }
 }

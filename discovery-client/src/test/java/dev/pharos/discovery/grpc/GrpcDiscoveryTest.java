@@ -11,9 +11,7 @@ import dev.pharos.discovery.LoadGenerator;
 import dev.pharos.discovery.SecuredRegistry;
 import dev.pharos.discovery.etcdnaming.EtcdNamingClient;
 import dev.pharos.discovery.etcdnaming.EtcdNamingRegistration;
-import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
-import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.formats.internal.ApplicationRole.Grant;
@@ -62,12 +60,8 @@ final class GrpcDiscoveryTest {
     private final String service = "orders-" + UUID.randomUUID();
     private final SecuredRegistry registry = resources.push(new SecuredRegistry(cluster.endpoint(), folder, service));
     private final Client operator = registry.operator();
-    private final DiscoveryClient discovery = resources.push(DiscoveryClient.of(
-            registry.connect(),
-            DiscoveryOptions.defaults()
-                    .withLoadBalancer(LoadBalancerOptions.defaults()
-                            .withSlowStart(Duration.ZERO)
-                            .withOutlierDetection(new OutlierDetectionOptions(3, Duration.ofMinutes(10), 0.5)))));
+    private final DiscoveryClient discovery =
+            resources.push(DiscoveryClient.of(registry.connect(), DiscoveryOptions.defaults()));
 
     @AutoClose
     private static LocalCluster cluster;
@@ -248,29 +242,6 @@ final class GrpcDiscoveryTest {
         assertThat(lost.isIdTaken()).isTrue();
     }
 
-    @Test
-    void an_instance_that_keeps_failing_is_ejected() throws Exception {
-        TestGrpcServer broken = serve("broken");
-        register(broken);
-        register(serve("well"));
-        ManagedChannel channel = channel();
-        awaitAnswerFrom("broken", channel);
-        awaitAnswerFrom("well", channel);
-        broken.respondWith(io.grpc.Status.INVALID_ARGUMENT);
-        int rejected = 0;
-        while (rejected < 10) {
-            rejected += fails(channel) ? 1 : 0;
-        }
-        broken.respondWith(io.grpc.Status.UNAVAILABLE);
-        int failed = 0;
-        while (failed < 3) {
-            failed += fails(channel) ? 1 : 0;
-        }
-        for (int i = 0; i < 50; i++) {
-            assertThat(TestGrpcServer.ask(channel)).isEqualTo("well");
-        }
-    }
-
     private static boolean fails(ManagedChannel channel) {
         try {
             TestGrpcServer.ask(channel);
@@ -281,13 +252,9 @@ final class GrpcDiscoveryTest {
     }
 
     @Test
-    void calls_continue_without_known_instances_and_without_the_registry() throws Exception {
-        Registration only = register(serve("only"));
+    void calls_continue_without_the_registry() throws Exception {
+        register(serve("only"));
         ManagedChannel channel = channel();
-        assertThat(TestGrpcServer.ask(channel)).isEqualTo("only");
-        only.setStatus(InstanceStatus.MAINTENANCE);
-        only.registered().join();
-        discovery.service(service).syncAsync().join();
         assertThat(TestGrpcServer.ask(channel)).isEqualTo("only");
         cluster.member(0).stop();
         try {
@@ -295,6 +262,21 @@ final class GrpcDiscoveryTest {
         } finally {
             cluster.member(0).start();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {PharosLoadBalancerProvider.NAME, "round_robin", "pick_first"})
+    void the_last_instance_gets_no_calls_while_it_is_out_of_service(String policy) throws Exception {
+        Registration only = register(serve("only"));
+        ManagedChannel channel =
+                channel(GrpcDiscovery.channel(discovery, service).defaultLoadBalancingPolicy(policy));
+        assertThat(TestGrpcServer.ask(channel)).isEqualTo("only");
+
+        only.setStatus(InstanceStatus.MAINTENANCE);
+        Await.until(() -> fails(channel));
+
+        only.setStatus(InstanceStatus.UP);
+        Await.until(() -> !fails(channel));
     }
 
     @Test

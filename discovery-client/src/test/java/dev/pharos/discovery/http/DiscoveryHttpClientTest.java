@@ -7,8 +7,6 @@ import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.LoadGenerator;
 import dev.pharos.discovery.SecuredRegistry;
-import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
-import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
 import dev.pharos.discovery.model.InstanceFilters;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
@@ -41,12 +39,8 @@ final class DiscoveryHttpClientTest {
 
     private final String service = "orders-" + UUID.randomUUID();
     private final SecuredRegistry registry = resources.push(new SecuredRegistry(cluster.endpoint(), folder, service));
-    private final DiscoveryClient discovery = resources.push(DiscoveryClient.of(
-            registry.connect(),
-            DiscoveryOptions.defaults()
-                    .withLoadBalancer(LoadBalancerOptions.defaults()
-                            .withSlowStart(Duration.ZERO)
-                            .withOutlierDetection(OutlierDetectionOptions.disabled()))));
+    private final DiscoveryClient discovery =
+            resources.push(DiscoveryClient.of(registry.connect(), DiscoveryOptions.defaults()));
     private final DiscoveryHttpClient http = DiscoveryHttpClient.wrap(HttpClient.newHttpClient(), discovery);
 
     @AutoClose
@@ -133,7 +127,7 @@ final class DiscoveryHttpClientTest {
     }
 
     @Test
-    void only_idempotent_requests_are_retried_and_only_if_enabled() throws Exception {
+    void idempotent_requests_are_retried_if_enabled() throws Exception {
         try (DisconnectingServer broken = new DisconnectingServer()) {
             register(broken.port(), InstanceAttributes.EMPTY);
             assertThatThrownBy(() -> body(http.withIdempotentRetries(), post())).isInstanceOf(IOException.class);
@@ -141,7 +135,7 @@ final class DiscoveryHttpClientTest {
             register(serve("there"));
             HttpClient retrying = http.withIdempotentRetries();
             for (int i = 0; i < 20; i++) {
-                assertThat(body(retrying, request("/").build())).isEqualTo("there GET /");
+                assertThat(body(retrying, request("/").DELETE().build())).isEqualTo("there DELETE /");
             }
         }
     }

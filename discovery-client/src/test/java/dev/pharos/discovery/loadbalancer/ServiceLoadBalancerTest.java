@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.pharos.discovery.TestInstances;
+import dev.pharos.discovery.loadbalancer.BalancedCall.Result;
 import dev.pharos.discovery.model.InstanceFilters;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.Presence;
 import dev.pharos.formats.registry.ServiceInstance;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -27,7 +33,11 @@ final class ServiceLoadBalancerTest {
     private ServiceSnapshot snapshot = TestInstances.snapshot(A, B, C, D);
 
     private ServiceLoadBalancer balancer(LoadBalancerOptions options) {
-        return new ServiceLoadBalancer(() -> snapshot, options);
+        return new ServiceLoadBalancer(
+                () -> snapshot,
+                options,
+                meter -> {},
+                new Environment(new AtomicLong()::incrementAndGet, Instant::now, new SplittableRandom(1)::nextDouble));
     }
 
     /** Returns the share of the calls that each instance gets. */
@@ -41,16 +51,15 @@ final class ServiceLoadBalancerTest {
         return shares;
     }
 
-    private static void fail(ServiceLoadBalancer balancer, String id, int times) {
-        for (int failures = 0; failures < times; ) {
-            PickedInstance pick =
-                    balancer.pick(LoadBalancingStrategy.roundRobin()).orElseThrow();
-            if (pick.instance().id().equals(id)) {
-                pick.failed();
-                failures++;
-            } else {
-                pick.succeeded();
-            }
+    /** Makes calls, of which those to the given instances fail. */
+    private static void fail(ServiceLoadBalancer balancer, Result result, Predicate<String> isSick) {
+        for (int i = 0; i < 1000; i++) {
+            BalancedCall call = BalancedCall.of("test", false);
+            String id = call.choose(balancer, LoadBalancingStrategy.minLoaded(), any -> true)
+                    .orElseThrow()
+                    .start()
+                    .id();
+            call.finish(isSick.test(id) ? result : Result.SUCCESS);
         }
     }
 
@@ -62,7 +71,7 @@ final class ServiceLoadBalancerTest {
                 }) {
             Map<String, Double> shares = shares(balancer(LoadBalancerOptions.defaults()), strategy);
             assertThat(shares).containsOnlyKeys("a", "b");
-            assertThat(shares.get("a")).isGreaterThan(0.7);
+            assertThat(shares.get("a")).isCloseTo(0.75, within(0.02));
         }
     }
 
@@ -74,6 +83,14 @@ final class ServiceLoadBalancerTest {
                 .mapToObj(call -> balancer.pick().orElseThrow().instance().id())
                 .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
         assertThat(activeCalls.get("a")).isBetween(480L, 520L);
+    }
+
+    @Test
+    void a_worse_status_never_means_more_calls() {
+        for (InstanceStatus status : InstanceStatus.values()) {
+            assertThat(InstanceStatus.values())
+                    .allMatch(other -> status.orWorse(other).weightFactor() <= status.weightFactor());
+        }
     }
 
     @Test
@@ -93,19 +110,34 @@ final class ServiceLoadBalancerTest {
     }
 
     @Test
-    void consecutive_failures_eject_an_instance() {
+    void failures_eject_an_instance() {
         ServiceLoadBalancer balancer = balancer(LoadBalancerOptions.defaults());
-        fail(balancer, "a", 5);
+        fail(balancer, Result.BROKEN, "a"::equals);
         assertThat(shares(balancer, LoadBalancingStrategy.weightedRandom())).containsOnlyKeys("b", "c", "d");
     }
 
     @Test
     void only_a_share_of_the_instances_is_ejected_at_the_same_time() {
         ServiceLoadBalancer balancer = balancer(LoadBalancerOptions.defaults());
-        fail(balancer, "a", 5);
-        fail(balancer, "b", 5);
-        fail(balancer, "c", 5);
-        assertThat(shares(balancer, LoadBalancingStrategy.weightedRandom())).containsOnlyKeys("c", "d");
+        fail(balancer, Result.ERROR, Set.of("a", "b", "c")::contains);
+        assertThat(shares(balancer, LoadBalancingStrategy.weightedRandom()))
+                .hasSize(2)
+                .containsKey("d");
+
+        snapshot = snapshot.without("d");
+
+        assertThat(shares(balancer, LoadBalancingStrategy.weightedRandom())).hasSize(2);
+    }
+
+    @Test
+    void an_instance_that_registers_again_is_no_longer_ejected() {
+        ServiceLoadBalancer balancer = balancer(LoadBalancerOptions.defaults());
+        fail(balancer, Result.NOT_SENT, "a"::equals);
+
+        snapshot = snapshot.with(new ServiceInstance(
+                "orders", "a", A.host(), A.ports(), A.attributes(), 100, InstanceStatus.UP, Instant.ofEpochSecond(1)));
+
+        assertThat(shares(balancer, LoadBalancingStrategy.minLoaded())).containsKey("a");
     }
 
     @Test
@@ -125,16 +157,15 @@ final class ServiceLoadBalancerTest {
         Map<String, Double> shares = shares(balancer, LoadBalancingStrategy.weightedRandom());
         assertThat(shares).hasSize(20);
         assertThat(shares.get("a")).isCloseTo(1.4 / 20, within(0.02));
-        IntStream.range(1, 20).forEach(number -> fail(balancer, "lost" + number, 1));
+        fail(balancer, Result.TIMED_OUT, id -> id.startsWith("lost"));
         assertThat(shares(balancer, LoadBalancingStrategy.weightedRandom())).containsOnlyKeys("a");
     }
 
     @Test
-    void a_preserved_instance_is_ejected_after_one_failure() {
+    void all_preserved_instances_that_do_not_respond_are_ejected() {
         snapshot = ServiceSnapshot.EMPTY.withPreserved(A).withPreserved(B).withPreserved(C);
         ServiceLoadBalancer balancer = balancer(LoadBalancerOptions.defaults());
-        fail(balancer, "a", 1);
-        fail(balancer, "b", 1);
+        fail(balancer, Result.TIMED_OUT, Set.of("a", "b")::contains);
         assertThat(shares(balancer, LoadBalancingStrategy.weightedRandom())).containsOnlyKeys("c");
     }
 
@@ -142,7 +173,7 @@ final class ServiceLoadBalancerTest {
     void a_single_instance_gets_calls_although_it_fails() {
         snapshot = ServiceSnapshot.EMPTY.withPreserved(A);
         ServiceLoadBalancer balancer = balancer(LoadBalancerOptions.defaults());
-        fail(balancer, "a", 5);
+        fail(balancer, Result.BROKEN, "a"::equals);
         assertThat(balancer.pick()).isPresent();
     }
 
@@ -207,5 +238,16 @@ final class ServiceLoadBalancerTest {
         }
 
         assertThat(shares(balancer, LoadBalancingStrategy.roundRobin())).containsOnlyKeys("a", "b");
+    }
+
+    @Test
+    void an_avoided_suspect_is_better_than_an_ejected_instance() {
+        snapshot = TestInstances.snapshot(A, Presence.AVOIDED.applyTo(B));
+        ServiceLoadBalancer balancer = balancer(LoadBalancerOptions.defaults());
+        assertThat(shares(balancer, LoadBalancingStrategy.minLoaded())).containsOnlyKeys("a");
+
+        fail(balancer, Result.ERROR, "a"::equals);
+
+        assertThat(shares(balancer, LoadBalancingStrategy.minLoaded())).containsOnlyKeys("b");
     }
 }

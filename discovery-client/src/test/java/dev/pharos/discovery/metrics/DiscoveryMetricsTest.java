@@ -11,7 +11,6 @@ import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.SnapshotWaiter;
 import dev.pharos.discovery.catalog.ServiceView;
-import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.formats.internal.ConsumerAck;
@@ -62,15 +61,12 @@ final class DiscoveryMetricsTest {
         MetricRegistry registry = new MetricRegistry();
         DiscoveryOptions options = DiscoveryOptions.defaults().withMetrics(new DropwizardDiscoveryMetrics(registry));
         add("picked", 2);
-        try (DiscoveryClient discovery = DiscoveryClient.of(
-                client,
-                options.withLoadBalancer(options.loadBalancer()
-                        .withOutlierDetection(new OutlierDetectionOptions(1, Duration.ofMinutes(1), 0.5))))) {
+        try (DiscoveryClient discovery = DiscoveryClient.of(client, options)) {
             assertThat(discovery.service("nobody").pick()).isEmpty();
             ServiceView view = discovery.service("picked");
             SnapshotWaiter.awaitSnapshot(view, snapshot -> snapshot.size() == 2);
             view.pick().orElseThrow().close();
-            view.pick().orElseThrow().failed();
+            view.pick().orElseThrow().unreachable();
             assertThat(registry.counter("pharos.discovery.picks.picked").getCount())
                     .isEqualTo(2);
             assertThat(registry.counter("pharos.discovery.picks.failures.picked")

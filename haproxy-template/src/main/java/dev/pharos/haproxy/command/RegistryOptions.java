@@ -5,8 +5,7 @@ import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.haproxy.registry.LiveRegistrySource.RegistrySourceOptions;
 import dev.pharos.haproxy.registry.RegistryCacheFiles;
 import dev.pharos.haproxy.registry.RegistryClusterService;
-import dev.pharos.haproxy.registry.RetentionOptions;
-import dev.pharos.haproxy.registry.RetentionOptions.BelowMinimum;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -28,34 +27,25 @@ final class RegistryOptions {
     String clusterPort;
 
     @Option(
-            names = "--minimum",
-            paramLabel = "NUMBER",
-            defaultValue = "1",
-            description = "keep the lost instances of a service while fewer than this number are available (default:"
-                    + " ${DEFAULT-VALUE})")
-    int minimum = 1;
-
-    @Option(
-            names = "--empty",
-            paramLabel = "keep|drop",
-            defaultValue = "keep",
-            description = "whether to keep or drop lost instances below --minimum (default: ${DEFAULT-VALUE})")
-    BelowMinimum belowMinimum = BelowMinimum.KEEP;
-
-    @Option(
             names = "--max-loss",
             paramLabel = "FRACTION",
             defaultValue = "0.5",
             description = "if more than this fraction of a service's instances disappears within 30 seconds, keep them"
-                    + " for up to ten minutes (default: ${DEFAULT-VALUE})")
+                    + " for up to --hold-time (default: ${DEFAULT-VALUE})")
     double maxLoss = 0.5;
+
+    @Option(
+            names = "--hold-time",
+            paramLabel = "DURATION",
+            defaultValue = "10m",
+            description = "how long lost instances are kept at most (default: ${DEFAULT-VALUE})")
+    Duration holdTime = SelfPreservationOptions.defaults().holdTime();
 
     RegistrySourceOptions source(RegistryCacheFiles cacheFiles) {
         SelfPreservationOptions usual = SelfPreservationOptions.defaults();
         return new RegistrySourceOptions(
                 new DiscoveryKeys(registryPrefix),
-                new SelfPreservationOptions(maxLoss, usual.toleratedLosses(), usual.window(), usual.holdTime()),
-                new RetentionOptions(minimum, belowMinimum, RetentionOptions.DEFAULT_TIMEOUT),
+                new SelfPreservationOptions(maxLoss, usual.toleratedLosses(), usual.window(), holdTime),
                 cacheFiles,
                 Optional.ofNullable(clusterPort).map(port -> new RegistryClusterService("cluster", port)));
     }

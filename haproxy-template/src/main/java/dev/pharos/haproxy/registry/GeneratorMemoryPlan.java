@@ -3,8 +3,6 @@ package dev.pharos.haproxy.registry;
 import dev.pharos.discovery.catalog.CatalogBudget;
 import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.runtime.process.ToolMetrics;
-import dev.pharos.wire.internal.FairBudget;
-import dev.pharos.wire.internal.Tenant;
 
 /** Divides the heap of {@code haproxy-template}. Every limit that depends on the size of the heap is in this file. */
 public final class GeneratorMemoryPlan {
@@ -16,9 +14,6 @@ public final class GeneratorMemoryPlan {
 
     private final HeapBudget budget = new HeapBudget(heapBytes);
 
-    /** Instances that are kept for up to a day, so that their service does not become empty. */
-    private final FairBudget retained = budget.share("retained-instances", heapBytes / 8);
-
     GeneratorMemoryPlan() {
         // Classes, templates and the client.
         long runtimeBytes = Math.min(16 << 20, heapBytes / 4);
@@ -27,12 +22,8 @@ public final class GeneratorMemoryPlan {
         // A round has the running configuration and the next one. Each is much smaller than the records behind it.
         budget.reserve("renderings", heapBytes / 8);
         HeapBudget.require(
-                runtimeBytes + registryBytes + heapBytes / 8 + retained.capacityBytes() <= budget.capacityBytes(),
+                runtimeBytes + registryBytes + heapBytes / 8 <= budget.capacityBytes(),
                 "all parts must fit into the heap");
-    }
-
-    FairBudget.Account retained(String service) {
-        return retained.open(new Tenant(Tenant.Kind.USER, service));
     }
 
     CatalogBudget registry() {

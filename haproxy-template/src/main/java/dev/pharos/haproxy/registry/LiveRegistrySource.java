@@ -11,8 +11,8 @@ import dev.pharos.discovery.internal.SharedSessions;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.formats.registry.Presence;
 import dev.pharos.haproxy.registry.RegistrySnapshot.PlainKey;
-import dev.pharos.haproxy.registry.RetainedInstancesFile.RetainedInstances;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
 import java.time.Duration;
@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * Reads the registry, and protects services against the loss of their instances.
  *
  * <p><b>Guarantee.</b> Reading uses local caches: it never fails, and only waits a moment for new host names. While the
- * registry is unreachable, the last state stays. A service loses its last instances only if they deregister, or if the
- * {@link RetentionOptions} allow it. This also holds after a restart of this process.
+ * registry is unreachable, the last state stays. Lost instances are kept as the {@link SelfPreservationOptions} say.
+ * This also holds after a restart of this process.
  *
  * <p><b>Limit.</b> An address may therefore belong to a dead instance; callers need health checks.
  *
@@ -56,7 +55,10 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     private final GeneratorMemoryPlan memoryPlan = new GeneratorMemoryPlan();
     private final ServiceCatalog catalog;
     private final long openedAt = System.nanoTime();
-    private final Map<String, InstanceRetention> retentions = new HashMap<>();
+
+    /** When services were last seen with nothing but crashed instances. */
+    private final Map<String, Long> crashedAt = new HashMap<>();
+
     private final RetainedInstancesFile instancesFile;
     private final ClaimHistory claims;
     private final HostResolver resolver;
@@ -83,31 +85,23 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         this.resolver =
                 new HostResolver(HostResolver::askSystem, options.cacheFiles().hosts(), whenChanged);
         this.instancesFile = new RetainedInstancesFile(options.cacheFiles().kept());
-        instancesFile.all().forEach(this::remember);
-        long cachedAt = openedAt - catalog.age().toNanos();
-        catalog.cachedServices().forEach((name, snapshot) -> retentionOf(name).retain(snapshot, cachedAt));
+        instancesFile
+                .all()
+                .forEach((name, lost) ->
+                        catalog.reportMissing(name, lost.snapshot(), Duration.between(lost.since(), Instant.now())));
         catalog.addListener(update -> whenChanged.run());
-        catalog.onUnregisteredOverride(whenChanged);
+
         // A registry without services causes no update events.
         detach(catalog.ready().thenRun(whenChanged));
-    }
-
-    private void remember(String name, RetainedInstances instances) {
-        Duration since = Duration.between(instances.since(), Instant.now());
-        retentionOf(name).retain(instances.snapshot(), openedAt - since.toNanos());
-        catalog.reportMissing(name, instances.instances(), since);
-    }
-
-    private InstanceRetention retentionOf(String name) {
-        return retentions.computeIfAbsent(
-                name, first -> new InstanceRetention(options.retentionOptions(), memoryPlan.retained(name)));
     }
 
     @Override
     public boolean isKnown() {
         boolean isLate = System.nanoTime() - openedAt > FIRST_ANSWER_NANOS;
         // The source also works if its user has no permission to read the claims.
-        return catalog.isReady() ? claims.isKnown() || isLate : isLate && !retentions.isEmpty();
+        return catalog.isReady()
+                ? claims.isKnown() || isLate
+                : isLate && !catalog.services().isEmpty();
     }
 
     @Override
@@ -155,7 +149,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         return memoryPlan;
     }
 
-    /** Returns the catalog of services, without retained instances. */
+    /** Returns the catalog of services. */
     public ServiceCatalog catalog() {
         return catalog;
     }
@@ -174,22 +168,10 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
 
     @Override
     public RegistrySnapshot snapshot() {
-        ServiceCatalog.State state = catalog.state();
-        Map<String, ServiceSnapshot> found = state.services();
         SortedMap<String, ServiceSnapshot> services = new TreeMap<>();
-        TreeSet<String> names = new TreeSet<>(found.keySet());
-        names.addAll(retentions.keySet());
-        for (String name : names) {
-            InstanceRetention retention = retentionOf(name);
-            ServiceSnapshot current = forTarget(found.getOrDefault(name, ServiceSnapshot.EMPTY));
-            ServiceSnapshot snapshot = retention.retain(retention.forgetTakenOut(current, state), System.nanoTime());
-            if (!snapshot.isEmpty()) {
-                services.put(name, StandbyInstances.addTo(snapshot));
-            } else if (retention.isBlank()) {
-                retentions.remove(name);
-            }
-        }
+        catalog.services().forEach((name, snapshot) -> services.put(name, StandbyInstances.addTo(forTarget(snapshot))));
         instancesFile.keep(services);
+        keepCrashedServices(services);
         List<Claim> inOrder = new ArrayList<>();
         options.cluster().ifPresent(cluster -> {
             // The cluster's service is an option of this process, so its claims have priority over those in settings.
@@ -206,6 +188,22 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
             }
         }
         return result;
+    }
+
+    /** The requests for a service that has crashed must get the status 503, not the 404 of an unknown service. */
+    private void keepCrashedServices(Map<String, ServiceSnapshot> services) {
+        long now = System.nanoTime();
+        crashedAt.keySet().removeAll(services.keySet());
+        crashedAt
+                .values()
+                .removeIf(time -> now - time > options.guard().holdTime().toNanos());
+        services.forEach((name, service) -> {
+            if (service.size() > 0
+                    && service.instances().stream().allMatch(one -> Presence.of(one) == Presence.CRASHED)) {
+                crashedAt.put(name, now);
+            }
+        });
+        crashedAt.keySet().forEach(name -> services.putIfAbsent(name, ServiceSnapshot.EMPTY));
     }
 
     /** Calls stay in this site if no instance elsewhere has the port that the proxy calls. */
@@ -233,7 +231,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     public record RegistrySourceOptions(
             DiscoveryKeys keys,
             SelfPreservationOptions guard,
-            RetentionOptions retentionOptions,
+
             RegistryCacheFiles cacheFiles,
             Optional<RegistryClusterService> cluster) {}
 

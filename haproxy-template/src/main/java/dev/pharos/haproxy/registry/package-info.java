@@ -1,6 +1,6 @@
 /**
  * {@code RegistrySnapshot} has the services with their instances and settings, and plain keys. {@code
- * LiveRegistrySource} reads them, and retains lost instances as {@code RetentionOptions} say. {@code SettingTypes} says
+ * LiveRegistrySource} reads them, and remembers lost instances across restarts. {@code SettingTypes} says
  * which settings are valid.
  *
  * <p>Threads: snapshots are immutable. A source has one owner thread.

@@ -143,7 +143,8 @@ final class OutageTest {
             for (int start = 0; start < 2; start++) {
                 process = startGenerator();
                 process.awaitServers("both", Set.of("a", "b"));
-                process.awaitServers("alone", Set.of("a"));
+                // It may have deregistered while the generator was not running.
+                process.awaitServers("alone", Set.of("HTTP/1.1 404 Not Found"));
                 assertThat(process.command("run", "--dry-run", "--cluster=" + MEMBERS))
                         .contains("haproxy.cfg: unchanged");
                 process.close();
@@ -157,7 +158,7 @@ final class OutageTest {
             process.awaitServers("both", Set.of("b"));
             client.kv().put("discovery/both/overrides/b", "{status:maintenance}");
             process.awaitServers("both", Set.of("HTTP/1.1 404 Not Found"));
-            client.kv().put("discovery/alone/overrides/b", "{status:maintenance}");
+
             process.awaitServers("alone", Set.of("HTTP/1.1 404 Not Found"));
         }
     }
@@ -165,12 +166,12 @@ final class OutageTest {
     @Test
     void overrides_remove_retained_instances_and_a_drain_is_acknowledged() throws Exception {
         try (Client client = Client.connect(endpoints().split(","))) {
-            client.kv().put("discovery/pair/settings", "{minimum:2}");
+
             offer(client, "pair", A);
             offer(client, "pair", B);
             process.awaitServers("pair", Set.of("a", "b"));
 
-            client.kv().delete("discovery/pair/instances/a");
+            deleteService(client, "pair");
             awaitAck(client, "pair", ack -> ack.preserving() == 1);
             long drain = client.kv()
                     .put("discovery/pair/overrides/a", "{status:draining}")
@@ -178,10 +179,8 @@ final class OutageTest {
             awaitAck(client, "pair", ack -> ack.revision() >= drain);
             process.awaitServers("pair", Set.of("b"));
 
-            client.kv().put("discovery/pair/instances/b", "{host:'127.0.0.1',ports:{http:1},status:failing}");
-            awaitAck(client, "pair", ack -> ack.preserving() == 1);
             client.kv().put("discovery/pair/overrides/b", "{weight:0}");
-            awaitAck(client, "pair", ack -> ack.preserving() == 0);
+            process.awaitServers("pair", Set.of("HTTP/1.1 404 Not Found"));
         }
     }
 

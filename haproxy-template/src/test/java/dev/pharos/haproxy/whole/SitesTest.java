@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.agent.AgentMain;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.registration.Registration;
+import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.haproxy.rig.RealHaproxy;
@@ -45,6 +46,9 @@ final class SitesTest {
                             .withId(server.name())
                             .withHost("127.0.0.1")
                             .withPort("http", server.port())
+                            // The registry must not notice the end of this one, as if its machine had failed.
+                            .withLifetime(
+                                    server.name().equals("lasting") ? Lifetime.OTHER_PROCESS : Lifetime.THIS_PROCESS)
                             .withTtl(server.name().equals("lasting") ? Duration.ofHours(1) : TTL));
         }
     }

@@ -5,6 +5,7 @@ import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
 import dev.pharos.spring.internal.connection.PharosProperties;
+import dev.pharos.spring.internal.discovery.FailoverAutoConfiguration;
 import dev.pharos.spring.internal.discovery.OtherRegistries;
 import dev.pharos.spring.internal.discovery.PharosDiscoveryClient;
 import dev.pharos.spring.internal.discovery.PharosDiscoveryClient.LookupProperties;
@@ -69,9 +70,11 @@ public final class PharosDiscoveryAutoConfiguration {
     DiscoveryOptions pharosDiscoveryOptions(
             RegistrationProperties.Attributes own,
             PharosProperties connection,
+            LookupProperties lookup,
             ObjectProvider<DiscoveryMetrics> metrics) {
         DiscoveryOptions options =
                 DiscoveryOptions.defaults().withMetrics(metrics.getIfAvailable(() -> DiscoveryMetrics.NONE));
+        options = options.withLoadBalancer(options.loadBalancer().withMaxRetries(lookup.maxRetries()));
         if (StringUtils.hasText(own.instanceZone())) {
             options = options.withLoadBalancer(options.loadBalancer().withPreferredZone(own.instanceZone()));
         }
@@ -162,6 +165,12 @@ public final class PharosDiscoveryAutoConfiguration {
                         "spring.cloud.discovery.client.health-indicator.use-services-query",
                         false);
                 sources.addLast(new MapPropertySource("pharosDefaults", defaults));
+                if (environment.getProperty("pharos.discovery.load-balancer", Boolean.class, true)
+                        && !FailoverAutoConfiguration.needsSpringRetries(environment)) {
+                    // Otherwise, the mere presence of spring-retry would replace the failover of Pharos.
+                    sources.addLast(new MapPropertySource(
+                            "pharosFailover", Map.of(FailoverAutoConfiguration.SPRING_RETRIES + ".enabled", false)));
+                }
                 if (environment.getProperty("pharos.discovery.register", Boolean.class, true)) {
                     sources.addLast(new MapPropertySource("pharosMark", OtherRegistries.MARKING_PROPERTIES));
                 }

@@ -202,7 +202,7 @@ class DiscoveryTest extends ApplicationFixture {
                 == 3);
         List<String> answers = callStock(http, 100);
         // Round robin would give each a third.
-        assertThat(Collections.frequency(answers, "broken")).isBetween(1, 15);
+        assertThat(answers).doesNotContain("broken");
         assertThat(Collections.frequency(answers, "heavy")).isGreaterThan(70);
 
         heavy.close();

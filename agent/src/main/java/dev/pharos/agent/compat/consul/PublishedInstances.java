@@ -13,6 +13,7 @@ import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationOptions;
 import dev.pharos.discovery.registration.RegistrationOptions.IdConflictPolicy;
+import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
 import dev.pharos.discovery.registration.RegistrationOptions.MissingPortPolicy;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.discovery.registration.RegistrationState;
@@ -52,7 +53,8 @@ final class PublishedInstances {
             Duration.ZERO,
             IdConflictPolicy.TAKE_OVER,
             MissingPortPolicy.NO_PORT,
-            List.of());
+            List.of(),
+            Lifetime.OTHER_PROCESS);
 
     static final long DRAIN_SECONDS = 2;
     private static final long WRITE_SECONDS = 3;

@@ -4,6 +4,7 @@ import dev.pharos.client.lease.LeaseInfo;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceOverride;
 import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.Presence;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.runtime.text.AlignedColumns;
 import java.time.Duration;
@@ -60,12 +61,21 @@ record InstanceFormatter(Instant now) {
         }
         return record.override()
                 .map(override -> "operator: " + overrideText(override))
+                .or(() -> record.instance().flatMap(InstanceFormatter::presenceNote))
                 .or(() ->
                         record.instance().filter(one -> one.ports().isEmpty()).map(ServiceInstance::unavailableReason))
                 .or(() -> record.instance()
                         .filter(one -> one.status() == InstanceStatus.MAINTENANCE)
                         .map(one -> "set by the application or its agent, and can be cleared only there"))
                 .orElse("");
+    }
+
+    private static Optional<String> presenceNote(ServiceInstance instance) {
+        return switch (Presence.of(instance)) {
+            case ASSUMED -> Optional.empty();
+            case SUSPECT, AVOIDED -> Optional.of("suspect: its connection has ended, so consumers may avoid it");
+            case CRASHED -> Optional.of("crashed");
+        };
     }
 
     private static String overrideText(InstanceOverride override) {

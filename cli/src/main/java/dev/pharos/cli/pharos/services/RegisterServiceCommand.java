@@ -7,6 +7,7 @@ import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.runtime.process.ExitException;
@@ -25,7 +26,7 @@ public final class RegisterServiceCommand implements Command {
                 "Registers a service while a command runs, or until it is interrupted",
                 Flag.bool("at-once", "register without waiting for the command to listen on the first port"),
                 Flag.duration("drain-delay", "2s", "time to wait at shutdown if consumers cannot acknowledge a drain"),
-                Flag.duration("grace", "10s", "maximum time to wait at shutdown for consumers to stop calling"),
+                Flag.duration("grace", "5s", "maximum time to wait at shutdown for consumers to stop calling"),
                 Flag.string("host", "", "address that consumers connect to; detected by default"),
                 Flag.string("id", "", "ID of the instance; host and first port by default"),
                 Flag.strings("metadata", "", "metadata entry as NAME=VALUE; can be repeated"),
@@ -65,6 +66,7 @@ public final class RegisterServiceCommand implements Command {
         ParsedArguments arguments = runningCommand.arguments();
         try {
             RegistrationRequest registrationRequest = RegistrationRequest.of(service)
+                    .withLifetime(Lifetime.OTHER_PROCESS)
                     .withAttributes(attributes(runningCommand))
                     .withWeight(Math.toIntExact(arguments.integer("weight")))
                     .withTtl(arguments.duration("ttl"))

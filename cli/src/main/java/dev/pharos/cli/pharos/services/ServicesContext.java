@@ -216,8 +216,8 @@ public final class ServicesContext implements AutoCloseable {
     /** Also mentions consumers that still call instances which the registry has lost. */
     private ExitException notFound(String service, String text) {
         ConsumerSummary summary = registry().consumers(service);
-        return ExitException.error(
-                ByteText.ofUnicode(text + (summary.preservingCount() == 0 ? "" : "; " + summary.text())));
+        return ExitException.error(ByteText.ofUnicode(
+                text + (summary.preservingCount() == 0 ? "" : "; " + summary.text() + "; drain those with --ahead")));
     }
 
     /** Prints a result in the requested format. */

@@ -162,6 +162,7 @@ public final class PharosDiscoveryClient
      *     the client with the lowest order is used.
      * @param timeout How long the first lookup of a service, and the registration at startup, wait for the registry.
      * @param loadBalancer Whether Pharos chooses among the instances, instead of Spring Cloud's round robin.
+     * @param maxRetries How often a failed GET or HEAD request is repeated at other instances, within a retry budget.
      */
     @ConfigurationProperties("pharos.discovery")
     public record LookupProperties(
@@ -169,5 +170,6 @@ public final class PharosDiscoveryClient
             @DefaultValue("-100") int order,
             @DefaultValue("5s") Duration timeout,
 
-            @DefaultValue("true") boolean loadBalancer) {}
+            @DefaultValue("true") boolean loadBalancer,
+            @DefaultValue("2") int maxRetries) {}
 }

@@ -13,9 +13,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PharosServiceInstance implements org.springframework.cloud.client.ServiceInstance {
     private final ServiceInstance instance;
+    private final boolean isTracked;
 
     public PharosServiceInstance(ServiceInstance instance) {
+        this(instance, false);
+    }
+
+    /** @param isTracked whether the instance was chosen for a call whose outcome {@link Failover} reports */
+    PharosServiceInstance(ServiceInstance instance, boolean isTracked) {
         this.instance = instance;
+        this.isTracked = isTracked;
+    }
+
+    boolean isTracked() {
+        return isTracked;
     }
 
     /** Returns everything that the registry knows about the instance. */

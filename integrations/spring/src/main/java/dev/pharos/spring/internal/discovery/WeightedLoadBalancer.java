@@ -2,13 +2,20 @@ package dev.pharos.spring.internal.discovery;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import com.google.common.cache.CacheBuilder;
 import dev.pharos.discovery.catalog.ServiceView;
+import dev.pharos.discovery.loadbalancer.BalancedCall;
+import dev.pharos.discovery.loadbalancer.BalancedCall.Result;
+import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
+import dev.pharos.formats.registry.Presence;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,6 +28,8 @@ import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.EmptyResponse;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
 import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.cloud.client.loadbalancer.RequestData;
+import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.client.loadbalancer.Response;
 import org.springframework.cloud.client.loadbalancer.ResponseData;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
@@ -28,14 +37,17 @@ import org.springframework.cloud.loadbalancer.core.SelectedInstanceCallback;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.core.log.LogMessage;
 import org.springframework.http.HttpStatusCode;
+import org.springframework.util.ClassUtils;
+import org.springframework.web.servlet.function.ServerResponse;
 import reactor.core.publisher.Mono;
 
 /**
  * The load balancer of one service. Spring Cloud supplies and filters the instances, for example by hint or for a
- * retry. Among those, Pharos chooses by weight, status and zone, and skips instances whose calls keep failing.
+ * retry. Among those, Pharos chooses by weight, status and zone, and avoids instances that fail or are slow.
  * Instances of other registries get their share of the calls in turns. Thread-safe.
  *
- * <p>The choice ignores the calls in progress, because Spring Cloud doesn't report the end of a cancelled call.
+ * <p>{@link Failover} reports the outcomes of its calls. The outcomes of other calls, such as those with Spring Cloud's
+ * own retries, are taken from the lifecycle callbacks.
  */
 // Spring Cloud declares the request with a raw type.
 @SuppressWarnings("rawtypes")
@@ -43,8 +55,8 @@ final class WeightedLoadBalancer
         implements ReactorServiceInstanceLoadBalancer, LoadBalancerLifecycle<Object, Object, ServiceInstance> {
     private static final Log LOG = LogFactory.getLog(WeightedLoadBalancer.class);
 
-    /** Other codes are more likely about the request than about the instance. */
-    private static final Set<Integer> FAILURE_CODES = Set.of(502, 503, 504);
+    private static final boolean HAS_WEB_MVC = ClassUtils.isPresent(
+            "org.springframework.web.servlet.function.ServerResponse", WeightedLoadBalancer.class.getClassLoader());
 
     private static final long EXPLANATION_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -53,6 +65,13 @@ final class WeightedLoadBalancer
     private final Supplier<ServiceInstanceListSupplier> instances;
     private final AtomicInteger turn = new AtomicInteger();
     private final AtomicLong nextExplanationNanos = new AtomicLong(System.nanoTime());
+    /** The calls by request. Spring Cloud does not report a cancellation, so a call also ends with its request. */
+    private final ConcurrentMap<Request<?>, BalancedCall> observedCalls = CacheBuilder.newBuilder()
+            .weakKeys()
+            .<Request<?>, BalancedCall>removalListener(
+                    removal -> Objects.requireNonNull(removal.getValue()).cancel())
+            .build()
+            .asMap();
 
     WeightedLoadBalancer(ServiceView view, Supplier<ServiceInstanceListSupplier> instances) {
         this.view = view;
@@ -62,13 +81,18 @@ final class WeightedLoadBalancer
 
     @Override
     public Mono<Response<ServiceInstance>> choose(Request request) {
+        Optional<BalancedCall> blockingCall = Failover.takeCallOfThread();
+        return Mono.deferContextual(context -> choose(request, blockingCall.or(() -> Failover.takeCall(context))));
+    }
+
+    private Mono<Response<ServiceInstance>> choose(Request request, Optional<BalancedCall> call) {
         ServiceInstanceListSupplier supplier = instances.get();
         return supplier.get(request).next().map(candidates -> {
             if (candidates.isEmpty()) {
                 explain();
                 return new EmptyResponse();
             }
-            ServiceInstance chosen = chooseAmong(candidates);
+            ServiceInstance chosen = chooseAmong(candidates, call);
             if (supplier instanceof SelectedInstanceCallback callback) {
                 callback.selectedServiceInstance(chosen);
             }
@@ -76,12 +100,12 @@ final class WeightedLoadBalancer
         });
     }
 
-    private ServiceInstance chooseAmong(List<ServiceInstance> candidates) {
-        Map<String, ServiceInstance> byId = new HashMap<>();
+    private ServiceInstance chooseAmong(List<ServiceInstance> candidates, Optional<BalancedCall> call) {
+        Set<String> ids = new HashSet<>();
         List<ServiceInstance> foreign = new ArrayList<>();
         for (ServiceInstance candidate : candidates) {
             if (candidate instanceof PharosServiceInstance own) {
-                byId.put(own.getInstanceId(), own);
+                ids.add(own.getInstanceId());
             } else {
                 foreign.add(candidate);
             }
@@ -90,8 +114,17 @@ final class WeightedLoadBalancer
         if (position < foreign.size()) {
             return foreign.get(position);
         }
-        return balancer.chooseAmong(instance -> byId.containsKey(instance.id()))
-                .map(chosen -> byId.get(chosen.instance().id()))
+        // Spring Cloud does not see the suspects, which are a last resort. Its filters might have excluded them.
+        boolean isUnfiltered = ids.size() == view.snapshot().available().size();
+        return call.orElseGet(() -> BalancedCall.of("", false))
+                .choose(
+                        balancer,
+                        LoadBalancingStrategy.minLoaded(),
+                        instance -> ids.contains(instance.id())
+                                || (isUnfiltered && Presence.of(instance) == Presence.AVOIDED))
+                .<ServiceInstance>map(attempt -> call.isPresent()
+                        ? new PharosServiceInstance(attempt.start(), true)
+                        : new PharosServiceInstance(attempt.instance()))
                 .orElseGet(() -> candidates.get(Math.floorMod(turn.getAndIncrement(), candidates.size())));
     }
 
@@ -110,26 +143,47 @@ final class WeightedLoadBalancer
     public void onStart(Request<Object> request) {}
 
     @Override
-    public void onStartRequest(Request<Object> request, Response<ServiceInstance> response) {}
-
-    @Override
-    public void onComplete(CompletionContext<Object, ServiceInstance, Object> call) {
-        Response<ServiceInstance> response = call.getLoadBalancerResponse();
-        if (response == null || !(response.getServer() instanceof PharosServiceInstance instance)) {
+    public void onStartRequest(Request<Object> request, Response<ServiceInstance> response) {
+        ServiceInstance server = response.getServer();
+        if (server == null || (server instanceof PharosServiceInstance own && own.isTracked())) {
             return;
         }
-        balancer.startCall(instance.getInstanceId()).ifPresent(pick -> {
-            if (isFailure(call)) {
-                pick.failed();
-            } else {
-                pick.succeeded();
-            }
-        });
+        RequestData data =
+                request.getContext() instanceof RequestDataContext context ? context.getClientRequest() : null;
+        BalancedCall call = data == null
+                ? BalancedCall.of("", false)
+                : BalancedCall.http(data.getHttpMethod().name(), data.getUrl(), false);
+        // The gateway wraps the instance, and only its address remains.
+        call.choose(
+                        balancer,
+                        LoadBalancingStrategy.weightedRandom(),
+                        instance -> instance.host().equals(server.getHost())
+                                && instance.ports().containsValue(server.getPort()))
+                .ifPresent(attempt -> {
+                    attempt.start();
+                    observedCalls.put(request, call);
+                });
     }
 
-    private static boolean isFailure(CompletionContext<Object, ServiceInstance, Object> call) {
-        HttpStatusCode code = call.getClientResponse() instanceof ResponseData data ? data.getHttpStatus() : null;
-        return call.status() == CompletionContext.Status.FAILED
-                || (code != null && FAILURE_CODES.contains(code.value()));
+    @Override
+    public void onComplete(CompletionContext<Object, ServiceInstance, Object> completion) {
+        Request<Object> request = completion.getLoadBalancerRequest();
+        BalancedCall call = request == null ? null : observedCalls.get(request);
+        if (call != null) {
+            call.finish(resultOf(completion));
+            observedCalls.remove(request, call);
+        }
+    }
+
+    private static Result resultOf(CompletionContext<Object, ServiceInstance, Object> completion) {
+        if (completion.getThrowable() != null) {
+            return Failover.resultOf(completion.getThrowable());
+        }
+        Object response = completion.getClientResponse();
+        if (HAS_WEB_MVC && response instanceof ServerResponse proxied) {
+            return Result.ofHttpStatus(proxied.statusCode().value());
+        }
+        HttpStatusCode status = response instanceof ResponseData data ? data.getHttpStatus() : null;
+        return status == null ? Result.SUCCESS : Result.ofHttpStatus(status.value());
     }
 }

@@ -2,6 +2,7 @@ package dev.pharos.spring.internal.registration;
 
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.health.HealthCheck;
+import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.formats.registry.InstanceAttributes;
 import java.net.InetAddress;
@@ -55,6 +56,7 @@ public record RegistrationFactory(
                 ? registration.serviceName()
                 : environment.getProperty("spring.application.name", "application");
         RegistrationRequest request = RegistrationRequest.of(service)
+                .withLifetime(Lifetime.MANAGED)
                 .withHost(host)
                 .withWeight(attributes.weight())
                 .withAttributes(new InstanceAttributes(

@@ -13,7 +13,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param register Whether to register this application.
  * @param serviceName Name of the service. Defaults to spring.application.name.
  * @param instanceId Id of this instance, which must be unique within the service. Defaults to HOST:PORT.
- * @param ttl How long the instance stays registered after a crash, in whole seconds.
+ * @param ttl How long the instance stays registered after it has fallen silent, in whole seconds.
  * @param failFast Whether startup fails if the registry does not confirm the registration in time.
  * @param drainTimeout Maximum time that shutdown waits for all consumers to see that this instance is stopping.
  * @param gracePeriod How long the web server keeps accepting requests after draining, for requests still in transit.
@@ -25,7 +25,7 @@ public record RegistrationProperties(
         @Nullable String instanceId,
         @DefaultValue("10s") Duration ttl,
         @DefaultValue("false") boolean failFast,
-        @DefaultValue("10s") Duration drainTimeout,
+        @DefaultValue("5s") Duration drainTimeout,
         @DefaultValue("1s") Duration gracePeriod) {
 
     /**

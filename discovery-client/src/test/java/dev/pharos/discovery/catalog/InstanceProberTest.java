@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-final class LostInstanceProberTest {
+final class InstanceProberTest {
     @TempDir
     private Path folder;
 

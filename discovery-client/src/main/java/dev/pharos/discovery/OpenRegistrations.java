@@ -1,0 +1,72 @@
+package dev.pharos.discovery;
+
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pharos.client.internal.Futures;
+import dev.pharos.discovery.registration.Registration;
+import dev.pharos.discovery.registration.RegistrationOptions;
+import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** The registrations of one client, and the shutdown hook that drains them. Thread-safe. */
+final class OpenRegistrations {
+    /** The JVM halts when its hooks have ended, so the calls that are in progress after a drain get this much time. */
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
+    /** What the hook allows for the writes of a drain. With the defaults, it then ends within Docker's ten seconds. */
+    private static final Duration WRITE_TIME = Duration.ofSeconds(3);
+
+    private final Map<Registration, RegistrationOptions> open = new ConcurrentHashMap<>();
+    private final Thread hook = new Thread(this::drainAtExit, "pharos-shutdown");
+
+    @GuardedBy("this")
+    private int hookUsers;
+
+    void add(Registration registration, RegistrationOptions options) {
+        open.put(registration, options);
+        detach(registration.whenClosed().thenRun(() -> open.remove(registration)));
+        if (options.lifetime() == Lifetime.THIS_PROCESS) {
+            changeHookUsers(1);
+            detach(registration.whenClosed().thenRun(() -> changeHookUsers(-1)));
+        }
+    }
+
+    /** The hook is installed only while it is needed, because it keeps the client and its class loader in memory. */
+    private synchronized void changeHookUsers(int difference) {
+        hookUsers += difference;
+        try {
+            if (hookUsers == 0) {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            } else if (hookUsers == difference) {
+                Runtime.getRuntime().addShutdownHook(hook);
+            }
+        } catch (IllegalStateException alreadyExiting) {
+            // Hooks can no longer be changed.
+        }
+    }
+
+    private void drainAtExit() {
+        Duration longest = open.values().stream()
+                .map(RegistrationOptions::drainTimeout)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
+        Futures.awaitCompletion(close(Lifetime.THIS_PROCESS::equals), longest.plus(WRITE_TIME));
+        Uninterruptibles.sleepUninterruptibly(GRACE_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Drains the selected registrations in parallel. */
+    CompletableFuture<Void> close(Predicate<Lifetime> which) {
+        return CompletableFuture.allOf(open.entrySet().stream()
+                .filter(entry -> which.test(entry.getValue().lifetime()))
+                .map(entry -> CompletableFuture.runAsync(
+                        entry.getKey()::close, task -> new Thread(task, "pharos-drain").start()))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+}

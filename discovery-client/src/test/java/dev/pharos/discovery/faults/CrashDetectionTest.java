@@ -1,0 +1,264 @@
+package dev.pharos.discovery.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.Put;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.SecuredRegistry;
+import dev.pharos.discovery.SnapshotWaiter;
+import dev.pharos.discovery.catalog.ServiceView;
+import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.discovery.registration.Registration;
+import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
+import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.formats.registry.Presence;
+import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.resource.ResourceStack;
+import dev.pharos.testservers.FaultInjectingProxy;
+import dev.pharos.testservers.JavaProcess;
+import dev.pharos.testservers.TestApplications;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The leases outlast these tests, so consumers can learn of a crash only through its connection. */
+@Timeout(120)
+@Tag("long")
+final class CrashDetectionTest {
+    private static final Duration TTL = Duration.ofMinutes(10);
+
+    @AutoClose
+    private final ResourceStack resources = new ResourceStack();
+
+    @TempDir
+    private Path folder;
+
+    private LocalCluster cluster;
+    private SecuredRegistry registry;
+    private ServiceView view;
+    /** Accepts connections at the address of the instances, as another service on a reused port would. */
+    private ServerSocket port;
+
+    /** Registers instances with a credentials file, a port and their IDs. */
+    static final class Application {
+        private Application() {}
+
+        public static void main(String[] arguments) throws InterruptedException {
+            DiscoveryClient discovery = DiscoveryClient.of(
+                    Client.builder().credentialsFile(Path.of(arguments[0])).build());
+            for (String id : arguments[2].split(",", -1)) {
+                discovery.register(request(id, Integer.parseInt(arguments[1]))
+                        .withLifetime(id.equals("other") ? Lifetime.OTHER_PROCESS : Lifetime.THIS_PROCESS));
+            }
+            new CountDownLatch(1).await();
+        }
+    }
+
+    private static RegistrationRequest request(String id, int port) {
+        return RegistrationRequest.of("orders")
+                .withId(id)
+                .withHost("127.0.0.1")
+                .withPort("http", port)
+                .withTtl(TTL);
+    }
+
+    private void startCluster(int members) throws Exception {
+        cluster = resources.push(LocalCluster.start(folder.resolve("data"), members, "--bcrypt-cost=4"));
+        registry = resources.push(new SecuredRegistry(cluster.endpoint(), folder, "orders"));
+        view = resources.push(DiscoveryClient.of(registry.connect())).service("orders");
+        port = resources.push(new ServerSocket(0, 1000, InetAddress.getLoopbackAddress()));
+    }
+
+    private Path credentialsFor(String endpoints) throws IOException {
+        return TestApplications.credentials(Files.createTempDirectory(folder, "app"), "orders", endpoints);
+    }
+
+    private JavaProcess startApplication(String ids) throws IOException {
+        return resources.push(JavaProcess.start(
+                Application.class,
+                folder.resolve("application.log"),
+                credentialsFor(cluster.endpoint()).toString(),
+                Integer.toString(port.getLocalPort()),
+                ids));
+    }
+
+    private Client register(String endpoints, String... ids) throws IOException {
+        Client client = resources.push(
+                Client.builder().credentialsFile(credentialsFor(endpoints)).build());
+        DiscoveryClient discovery = resources.push(DiscoveryClient.of(client));
+        for (String id : ids) {
+            discovery.register(request(id, port.getLocalPort())).registered().join();
+        }
+        return client;
+    }
+
+    private KeyValue stored(String id) {
+        return registry.operator()
+                .kv()
+                .get(Get.key("discovery/orders/instances/" + id))
+                .first()
+                .orElseThrow();
+    }
+
+    /** Takes at least as long as the members need to mark an instance whose connection has ended before. */
+    private void awaitMarkOfWitness() throws IOException {
+        FaultInjectingProxy proxy = resources.push(FaultInjectingProxy.forServer(cluster.endpoint()));
+        register(proxy.endpoint(), "witness");
+        cut(proxy);
+        Await.until(() -> stored("witness").value().toUtf8().contains("suspect"));
+        proxy.heal();
+    }
+
+    private static void cut(FaultInjectingProxy proxy) {
+        proxy.dropRequests();
+        proxy.breakConnections();
+    }
+
+    @Test
+    void a_killed_process_loses_all_calls_in_one_write_and_can_return_at_once() throws Exception {
+        startCluster(1);
+        JavaProcess application = startApplication("a,b,c,other");
+        SnapshotWaiter.awaitAvailable(view, Set.of("a", "b", "c", "other"));
+        registry.operator().kv().put("discovery/orders/overrides/b", "{\"status\":\"up\"}");
+        registry.connect()
+                .kv()
+                .put(Put.of("apps/orders/locks/x", "held").withLease(stored("a").lease()));
+        awaitMarkOfWitness();
+
+        application.kill();
+
+        SnapshotWaiter.awaitAvailable(view, Set.of("other", "witness"));
+        assertThat(stored("a").modRevision()).isEqualTo(stored("c").modRevision());
+        assertThat(registry.operator().kv().get("apps/orders/locks/x")).isPresent();
+        register(cluster.endpoint(), "a");
+        SnapshotWaiter.awaitAvailable(view, Set.of("a", "other", "witness"));
+    }
+
+    @Test
+    void sigterm_drains_without_a_hook_of_the_application() throws Exception {
+        startCluster(1);
+        JavaProcess application = startApplication("a");
+        SnapshotWaiter.awaitAvailable(view, Set.of("a"));
+        Set<String> drained = ConcurrentHashMap.newKeySet();
+        resources.push(view.addListener((before, after) -> drained.addAll(after.draining())));
+
+        application.terminate();
+
+        SnapshotWaiter.awaitSnapshot(view, ServiceSnapshot::isEmpty);
+        assertThat(drained).containsExactly("a");
+    }
+
+    @Test
+    void the_loss_of_a_proxy_is_only_a_suspicion_until_a_connection_is_refused() throws Exception {
+        startCluster(1);
+        FaultInjectingProxy proxy = resources.push(FaultInjectingProxy.forServer(cluster.endpoint()));
+        register(proxy.endpoint(), "a", "b", "c");
+        register(cluster.endpoint(), "direct");
+        SnapshotWaiter.awaitAvailable(view, Set.of("a", "b", "c", "direct"));
+
+        cut(proxy);
+        assertThat(SnapshotWaiter.awaitSnapshot(
+                                view, snapshot -> snapshot.available().size() < 4)
+                        .available())
+                .hasSize(2);
+        port.close();
+        SnapshotWaiter.awaitAvailable(view, Set.of("direct"));
+
+        proxy.heal();
+        SnapshotWaiter.awaitAvailable(view, Set.of("a", "b", "c", "direct"));
+    }
+
+    @Test
+    void a_client_that_moves_to_another_member_or_outlives_its_member_is_not_marked() throws Exception {
+        startCluster(3);
+        FaultInjectingProxy first =
+                resources.push(FaultInjectingProxy.forServer(cluster.member(0).endpoint()));
+        // The second address works only later, so the client has to begin with the first.
+        cluster.member(2).stop();
+        register(first.endpoint() + "," + cluster.member(2).endpoint(), "moving");
+        cluster.member(2).start();
+        register(cluster.member(1).endpoint(), "staying");
+
+        first.close();
+        cluster.member(1).stop();
+        awaitMarkOfWitness();
+        cluster.member(1).start();
+
+        assertThat(stored("moving").version()).isEqualTo(1);
+        assertThat(stored("staying").version()).isEqualTo(1);
+    }
+
+    @Test
+    void the_cache_does_not_revive_an_instance_that_left_while_its_consumer_was_stopped() throws Exception {
+        startCluster(1);
+        Client client = registry.connect();
+        Registration only = resources.push(DiscoveryClient.of(client)).register(request("only", port.getLocalPort()));
+        Optional<Path> cache = Optional.of(folder.resolve("cache"));
+        try (DiscoveryClient consumer = DiscoveryClient.of(client, DiscoveryOptions.defaults(), cache)) {
+            SnapshotWaiter.awaitAvailable(consumer.service("orders"), Set.of("only"));
+        }
+        assertThat(cache.get().resolve("orders.services")).isNotEmptyFile();
+        only.close();
+
+        try (DiscoveryClient restarted = DiscoveryClient.of(client, DiscoveryOptions.defaults(), cache)) {
+            assertThat(restarted.service("orders").ready().join().instances()).isEmpty();
+        }
+    }
+
+    @Test
+    void the_only_instance_keeps_its_calls_in_a_partition_until_it_refuses_a_connection() throws Exception {
+        startCluster(1);
+        FaultInjectingProxy proxy = resources.push(FaultInjectingProxy.forServer(cluster.endpoint()));
+        register(proxy.endpoint(), "only");
+        resources.push(proxy::heal);
+        SnapshotWaiter.awaitAvailable(view, Set.of("only"));
+
+        proxy.block();
+        registry.operator().leases().revoke(stored("only").lease());
+
+        SnapshotWaiter.awaitSnapshot(view, snapshot -> snapshot.preserved().contains("only"));
+        port.close();
+        SnapshotWaiter.awaitSnapshot(view, ServiceSnapshot::isEmpty);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, crashed", "false, suspect"})
+    void a_reset_connection_is_a_crash_if_the_port_is_closed_too(boolean isPortClosed, String mark) throws Exception {
+        startCluster(1);
+        JavaProcess application = startApplication("a");
+        SnapshotWaiter.awaitAvailable(view, Set.of("a"));
+        awaitMarkOfWitness();
+        application.pause();
+        // The application watches its record. A socket with unread data is reset when it is closed.
+        KeyValue own = stored("a");
+        registry.operator().kv().put(Put.of(own.key(), own.value()).withLease(own.lease()));
+        view.syncAsync().join();
+        if (isPortClosed) {
+            port.close();
+        }
+
+        application.kill();
+
+        Await.until(() -> stored("a").value().toUtf8().contains(Presence.KEY));
+        assertThat(stored("a").value().toUtf8()).contains(mark);
+    }
+}
