@@ -14,6 +14,7 @@ import dev.pharos.agent.dns.ServiceZone;
 import dev.pharos.agent.dns.SiteIndexes;
 import dev.pharos.agent.dns.SkyDnsPublisher;
 import dev.pharos.agent.dns.SkyDnsZone;
+import dev.pharos.agent.drain.DelegatedAcks;
 import dev.pharos.agent.etcd.EtcdProxy;
 import dev.pharos.agent.etcd.ProxyTls;
 import dev.pharos.agent.memory.AgentMemoryPlan;
@@ -138,7 +139,7 @@ final class NodeAgent {
     private Optional<LocalServices> openCompatibilityApis(
             String urls, SiteIndexes sites, Client client, String host, DiscoveryClient discovery) throws IOException {
         CompatibilityServer.Registry registry = new CompatibilityServer.Registry(
-                sites.name(), keys, sites::catalog, () -> sites.links().toList(), options.maxStale);
+                sites.name(), keys, sites::catalog, () -> sites.links().toList(), options.maxStale, sites.acks());
         String defaultToken = options.compatibility.defaultToken();
         Client callers = options.cluster.connectForProxy(
                 urls, Math.min(options.cluster.maxResponseBytes, AgentMemoryPlan.MAX_KEY_READ_BYTES));
@@ -246,7 +247,8 @@ final class NodeAgent {
                 keys,
                 options.dataDir,
                 maxCopiedKeys,
-                parts.memory().registry(options.compatibility.isOn())));
+                parts.memory().registry(options.compatibility.isOn()),
+                own(new DelegatedAcks(client, keys, timer))));
         metrics.addMemory(parts.memory().budget());
         sites.addMetrics(metrics);
         return sites;

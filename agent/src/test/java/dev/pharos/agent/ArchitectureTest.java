@@ -7,15 +7,17 @@ import org.junit.jupiter.api.Test;
 final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.agent")
             .allow("memory")
-            .allow("compat", "memory")
+            .allow("drain")
+            .allow("compat", "memory", "drain")
             .allow("etcd", "memory")
-            .allow("dns")
+            .allow("dns", "drain")
             .allow("sites", "memory")
-            .allow("compat.eureka", "memory", "compat")
+            .allow("compat.eureka", "memory", "drain", "compat")
             .allow("registration")
-            .allow("compat.consul", "memory", "compat", "registration")
+            .allow("compat.consul", "memory", "drain", "compat", "registration")
             .allow(
                     PackageMap.ENTRANCE,
+                    "drain",
                     "memory",
                     "compat",
                     "etcd",

@@ -100,7 +100,7 @@ class OutageTest {
                 AgentLifecycle running = new AgentLifecycle();
                 RawClient local = RawClient.connect("127.0.0.1:" + agent.etcdPort())) {
             running.own(agent.start(etcd.endpoint(), "--follow=app/"));
-            long start = local.put("discovery/orders/instances/1", "{\"host\":\"10.0.0.1\",\"ports\":{\"http\":80}}");
+            local.put("discovery/orders/instances/1", "{\"host\":\"10.0.0.1\",\"ports\":{\"http\":80}}");
             agent.awaitAnswer("orders.service.pharos", Type.A, "10.0.0.1");
             WatchStream watch = local.watch(prefix("app/"));
             CompletableFuture<Throwable> load = CompletableFuture.supplyAsync(() -> catchThrowable(() -> {
@@ -124,9 +124,11 @@ class OutageTest {
             etcd.start();
             TestAgent.await(() -> local.get("app/a"));
             long last = local.put("app/a", "y");
-            for (long next = start + 1; next <= last; ) {
+            long version = 0;
+            for (long revision = 0; revision < last; ) {
                 for (Event event : watch.next().getEventsList()) {
-                    assertThat(event.getKv().getModRevision()).isEqualTo(next++);
+                    assertThat(event.getKv().getVersion()).isEqualTo(++version);
+                    revision = event.getKv().getModRevision();
                 }
             }
         }

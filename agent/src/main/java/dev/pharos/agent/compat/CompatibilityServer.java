@@ -2,6 +2,7 @@ package dev.pharos.agent.compat;
 
 import com.codahale.metrics.Counter;
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.pharos.agent.drain.DelegatedAcks;
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
@@ -81,7 +82,8 @@ public final class CompatibilityServer implements AutoCloseable {
             DiscoveryKeys keys,
             Function<String, Optional<ServiceCatalog>> catalogs,
             Supplier<List<SiteLink>> links,
-            Duration maxAge) {}
+            Duration maxAge,
+            DelegatedAcks acks) {}
 
     private final EventLoopGroup loop = HttpService.newEventLoop();
     private final ExecutorService renderer =

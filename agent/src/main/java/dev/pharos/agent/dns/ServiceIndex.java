@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.client.Client;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.InstanceAttributes;
+import dev.pharos.formats.registry.Presence;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.wire.internal.GoDuration;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** The services of one site, prepared for queries by name, by node and by address. Thread-safe. */
@@ -75,6 +77,10 @@ public final class ServiceIndex implements AutoCloseable {
 
     /** @param address empty if the instance has registered a host name */
     record Instance(ServiceInstance registered, Optional<InetAddress> address, boolean isPreserved) {
+        Instance asLastResort() {
+            return new Instance(Presence.asLastResort(registered), address, isPreserved);
+        }
+
         String node() {
             Map<String, String> metadata = registered.attributes().metadata();
             return metadata.getOrDefault(InstanceAttributes.NODE, "").toLowerCase(Locale.ROOT);
@@ -101,8 +107,13 @@ public final class ServiceIndex implements AutoCloseable {
     }
 
     /** Starts to follow a registry. */
-    ServiceIndex(Client client, FollowedServices.Options options) throws IOException {
-        this.followed = new FollowedServices(client, options, this::update);
+    ServiceIndex(
+            Client client, FollowedServices.Options options, BiConsumer<String, Optional<ServiceSnapshot>> listener)
+            throws IOException {
+        this.followed = new FollowedServices(client, options, (name, changed) -> {
+            update(name, changed);
+            listener.accept(name, changed);
+        });
     }
 
     public FollowedServices followed() {

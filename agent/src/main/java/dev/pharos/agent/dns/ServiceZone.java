@@ -2,6 +2,7 @@ package dev.pharos.agent.dns;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import com.google.common.collect.Lists;
 import dev.pharos.agent.dns.DnsServer.DnsOptions;
 import dev.pharos.agent.dns.ServiceIndex.Instance;
 import dev.pharos.agent.dns.ServiceIndex.Service;
@@ -180,6 +181,9 @@ public record ServiceZone(
                 // The sites that get the calls may have no instance for this filter.
                 chosen = choose(selection.service().own(), selection);
             }
+            if (chosen.isEmpty()) {
+                chosen = choose(Lists.transform(selection.service().own(), Instance::asLastResort), selection);
+            }
             return chosen.isEmpty()
                     ? Optional.empty()
                     : Optional.of(
@@ -292,6 +296,12 @@ public record ServiceZone(
     private Answer answer(Name name, int type, List<Instance> instances, Selection selection, Site site) {
         long ttl = selection.service().ttl().orElse(options.ttl()).toSeconds();
         ServiceIndex index = site.index();
+        if (index == sites.local()) {
+            selection
+                    .service()
+                    .spellings()
+                    .forEach(service -> sites.acks().onLookup(service, Duration.ofSeconds(ttl + 1)));
+        }
         if (type == Type.A || type == Type.AAAA) {
             return addresses(name, type, ttl, instances, index);
         }

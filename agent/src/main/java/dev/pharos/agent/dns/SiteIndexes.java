@@ -1,6 +1,7 @@
 package dev.pharos.agent.dns;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pharos.agent.drain.DelegatedAcks;
 import dev.pharos.client.Client;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
@@ -38,6 +39,7 @@ public final class SiteIndexes implements AutoCloseable {
     private final Path directory;
     private final int maxCopiedKeys;
     private final CatalogBudget budget;
+    private final DelegatedAcks acks;
     private final ServiceIndex local;
     private final Optional<PrefixCache> linkKeys;
     private final Map<String, ServiceIndex> imported = new ConcurrentHashMap<>();
@@ -59,8 +61,10 @@ public final class SiteIndexes implements AutoCloseable {
             DiscoveryKeys keys,
             Path directory,
             int maxCopiedKeys,
-            CatalogBudget budget)
+            CatalogBudget budget,
+            DelegatedAcks acks)
             throws IOException {
+        this.acks = acks;
         this.budget = budget;
         this.client = client;
         this.name = new SiteKeys(site.orElse(DEFAULT_NAME)).site();
@@ -77,7 +81,14 @@ public final class SiteIndexes implements AutoCloseable {
 
     private ServiceIndex open(String site, String file) throws IOException {
         return new ServiceIndex(
-                client, new FollowedServices.Options(site, keys, directory.resolve(file), maxCopiedKeys, budget));
+                client,
+                new FollowedServices.Options(site, keys, directory.resolve(file), maxCopiedKeys, budget),
+                site.equals(SiteShare.LOCAL) ? acks::onChange : (service, changed) -> {});
+    }
+
+    /** Returns the acknowledgements for the services of this site. */
+    public DelegatedAcks acks() {
+        return acks;
     }
 
     /** The index of a site whose link was removed stays, and is empty. */

@@ -69,6 +69,9 @@ public final class ConsulApi implements HttpService.Handler {
 
     private record Members(String leader, List<String> peers) {}
 
+    /** How long Spring Cloud LoadBalancer caches instances. Other clients that poll are assumed to do likewise. */
+    private static final Duration POLLING_CACHE_TIME = Duration.ofSeconds(35);
+
     private final CompatibilityServer server;
     private final Client cluster;
     private final LocalServices local;
@@ -261,6 +264,12 @@ public final class ConsulApi implements HttpService.Handler {
                     IndexedCatalog.State state = catalog.state();
                     long index = state.indexOf(topic);
                     query.requireRead(state);
+                    if (kind.isOfOneService() && site.equals(server.registry().site())) {
+                        boolean isWatching = !call.text("index").isEmpty();
+                        server.registry()
+                                .acks()
+                                .onLookup(call.argument(), isWatching ? Duration.ZERO : POLLING_CACHE_TIME);
+                    }
                     if (index <= wait.index()) {
                         // The user's permissions may change while it waits.
                         return parked.park(topic, wait, call.request())

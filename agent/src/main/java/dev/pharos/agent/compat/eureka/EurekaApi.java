@@ -22,6 +22,7 @@ import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.runtime.http.HttpService;
 import dev.pharos.runtime.http.HttpService.Reply;
 import dev.pharos.runtime.http.HttpService.Request;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,8 @@ public final class EurekaApi implements HttpService.Handler {
     private static final Pattern TIME = Pattern.compile("\\d{1,18}");
     private static final int MAX_FORWARDED_CHARS = 100;
     private static final int MAX_CLIENTS = 100_000;
+    /** A client fetches changes every 30 seconds, and Spring Cloud LoadBalancer caches them for another 35. */
+    private static final Duration CLIENT_CACHE_TIME = Duration.ofSeconds(65);
 
     private final CompatibilityServer server;
     private final DiscoveryKeys keys;
@@ -129,10 +132,12 @@ public final class EurekaApi implements HttpService.Handler {
                 render = () -> path.size() == 2
                         ? format.application(readable.toList())
                         : instance(readable, path.get(2), format);
+                server.registry().acks().onLookup(name, CLIENT_CACHE_TIME);
                 return server.responses().get(query, application.version(), render);
             }
             default -> throw unknownPath();
         }
+        server.registry().acks().onLookupOfAll(CLIENT_CACHE_TIME);
         return server.responses().get(query, state.version(), render).thenApply(reply -> {
             if (isDelta || path.size() == 1) {
                 recentClients.put(client, true);

@@ -132,7 +132,7 @@ public final class ApplicationRole {
                 write(ConfigKeys.of(name).reports());
             }
             case AGENT -> {
-                read(REGISTRY.rootPrefix());
+                add(Grant.CALLS, ALL_SERVICES);
                 read(SiteKeys.LINKS);
             }
             case HAPROXY_TEMPLATE -> {
