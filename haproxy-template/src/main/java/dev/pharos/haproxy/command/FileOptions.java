@@ -121,6 +121,8 @@ final class FileOptions {
         Map<String, String> options = new HashMap<>();
         options.put("socket", statsSocket);
         options.put("state", first().resolveSibling("haproxy.state").toString());
+        // The frontends of other templates may lack the rules that limit ejections.
+        options.put("eject", templates.stream().allMatch(text -> text.startsWith("pharos:")) ? "on" : "off");
         options.putAll(set);
         return new TemplateRenderer(
                 templates(), options, System.getenv(), new InputFilter(Set.copyOf(rawServices), rawKeyPrefixes));

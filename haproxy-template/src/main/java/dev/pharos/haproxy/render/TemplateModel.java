@@ -2,6 +2,7 @@ package dev.pharos.haproxy.render;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.Presence;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.haproxy.registry.SettingTypes;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /**
  * Converts services and instances to maps of plain values for templates.
@@ -74,8 +76,20 @@ final class TemplateModel {
                 snapshot.instances().stream().anyMatch(StandbyInstances::isStandby)
                         ? new TemplateModel(name, snapshot, true).select(any -> true)
                         : List.of());
-        service.put("instances", ofInstances(name, snapshot, any -> true));
+        List<Map<String, Object>> instances = ofInstances(name, snapshot, any -> true);
+        service.put("instances", instances);
+        service.put("dominant", dominant(instances));
         return service;
+    }
+
+    /** Returns the instance that has more than three quarters of the weight, or an empty map. */
+    private static Map<String, Object> dominant(List<Map<String, Object>> instances) {
+        ToIntFunction<Map<String, Object>> weight = instance -> (Integer) instance.getOrDefault("weight", 0);
+        int total = instances.stream().mapToInt(weight).sum();
+        return instances.stream()
+                .filter(one -> 4 * weight.applyAsInt(one) > 3 * total)
+                .findAny()
+                .orElse(Map.of());
     }
 
     static List<Map<String, Object>> ofInstances(
@@ -116,7 +130,12 @@ final class TemplateModel {
         one.put("meta", instance.attributes().metadata());
         one.put("status", instance.status().text());
         one.put("weight", weight(instance));
-        one.put("enabled", instance.status().isAvailable() || instance.status() == InstanceStatus.DRAINING);
+        // A suspect has the weight 0, and keeps its sticky sessions.
+        one.put(
+                "enabled",
+                instance.status().isAvailable()
+                        || instance.status() == InstanceStatus.DRAINING
+                        || Presence.of(instance) == Presence.AVOIDED);
         return one;
     }
 

@@ -30,6 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -311,6 +312,32 @@ public final class RunningHaproxy implements SyncTarget {
     }
 
     @Override
+    public synchronized boolean disableServers(String wanted) {
+        try {
+            Map<String, List<ServerState>> active = ServerState.parseAll(worker.ask("show servers state")).stream()
+                    .filter(state -> !state.isInMaintenance())
+                    .collect(Collectors.groupingBy(ServerState::backend));
+            List<RuntimeCommand> commands = HaproxyConfig.of(wanted).backends().stream()
+                    .filter(BackendSection::isPlain)
+                    .flatMap(backend -> unwanted(backend, active.getOrDefault(backend.name(), List.of())))
+                    .map(state -> ServerCommands.maintenance(state.server()))
+                    .toList();
+            return !worker.ask(commands).isEmpty();
+        } catch (IOException leftToTheReload) {
+            return false;
+        }
+    }
+
+    /** A removed server stays active if all its successors still wait for the reload. */
+    private static Stream<ServerState> unwanted(BackendSection wanted, List<ServerState> active) {
+        Map<String, Boolean> isDisabled = new HashMap<>();
+        wanted.servers().forEach(server -> isDisabled.put(server.name(), server.isDisabled()));
+        boolean hasSuccessor = active.stream().anyMatch(state -> !isDisabled.getOrDefault(state.name(), true));
+        return active.stream()
+                .filter(state -> isDisabled.getOrDefault(state.name(), hasSuccessor && !wanted.makes(state.name())));
+    }
+
+    @Override
     public boolean isRunning() {
         try {
             worker.ask("show info");
@@ -404,7 +431,8 @@ public final class RunningHaproxy implements SyncTarget {
         void onChanged(ServerChange change, long now) {
             String name = change.server();
             draining.remove(name);
-            Optional<ServerLine> before = change.before().filter(server -> !server.isDisabled());
+            Optional<ServerLine> before = change.before()
+                    .filter(server -> !server.isDisabled() || change.after().isEmpty());
             if (before.isPresent() && change.after().map(ServerLine::isDisabled).orElse(true)) {
                 boolean isKept = change.after().isPresent();
                 draining.put(name, new DrainingServer(name, before.get(), isKept, now));

@@ -28,4 +28,11 @@ public interface SyncTarget extends AutoCloseable {
 
     @Override
     default void close() {}
+
+    /**
+     * Disables the running servers that the wanted configuration disables or removes. Returns whether there were any.
+     */
+    default boolean disableServers(String wanted) {
+        return false;
+    }
 }

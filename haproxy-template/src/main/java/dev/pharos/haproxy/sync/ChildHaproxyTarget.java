@@ -107,6 +107,11 @@ public final class ChildHaproxyTarget implements SyncTarget {
     }
 
     @Override
+    public boolean disableServers(String wanted) {
+        return proxy.disableServers(wanted);
+    }
+
+    @Override
     public boolean isRunning() {
         return master.filter(ProcessHandle::isAlive).isPresent() || takeOverRunning() || socket.isOpen();
     }

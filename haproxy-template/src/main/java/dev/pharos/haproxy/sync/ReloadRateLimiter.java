@@ -11,6 +11,7 @@ public final class ReloadRateLimiter {
     private final TokenBucket reloads;
     private final long gapNanos;
     private long taken;
+    private long postponedUntil;
 
     /**
      * Creates a limiter with a full burst.
@@ -22,11 +23,20 @@ public final class ReloadRateLimiter {
         this.reloads = new TokenBucket(burst, (double) Math.max(1, every.toNanos()), now);
         this.gapNanos = gap.toNanos();
         this.taken = now - gapNanos;
+        this.postponedUntil = now;
     }
 
     /** Returns how long the next reload has to wait; zero if it is allowed now. */
     Duration untilNext(long now) {
-        return Duration.ofNanos(Math.max(reloads.nanosUntil(1, now), taken + gapNanos - now));
+        return Duration.ofNanos(
+                Math.max(reloads.nanosUntil(1, now), Math.max(taken + gapNanos - now, postponedUntil - now)));
+    }
+
+    /** Allows no reload for a while. The same time must pass before the next postponement, so reloads cannot starve. */
+    void postpone(long now, Duration time) {
+        if (now - postponedUntil >= time.toNanos()) {
+            postponedUntil = now + time.toNanos();
+        }
     }
 
     /** Records a reload. */

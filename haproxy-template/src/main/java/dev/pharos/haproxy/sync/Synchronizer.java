@@ -1,6 +1,7 @@
 package dev.pharos.haproxy.sync;
 
 import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.haproxy.config.Bind;
 import dev.pharos.haproxy.files.AtomicFileWriter;
 import dev.pharos.haproxy.files.ConfigValidator;
@@ -24,12 +25,15 @@ import dev.pharos.runtime.text.TerminalText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileLockInterruptionException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Updates a target, such as HAProxy, from the registry. Each round renders, validates and writes the files, and then
@@ -63,6 +67,9 @@ import java.util.Set;
 public final class Synchronizer {
     private static final System.Logger LOG = System.getLogger(Synchronizer.class.getName());
 
+    /** The registry notices a crash within this time. */
+    private static final Duration CRASH_DETECTION = Duration.ofMillis(1500);
+
     private final RegistrySource source;
     private final SyncPipeline pipeline;
     private final StateDirectory state;
@@ -79,6 +86,8 @@ public final class Synchronizer {
 
     /** The keys that couldn't be decoded in the last round. The registry sends no update for them. */
     private Set<ParsedKey> malformedKeys = Set.of();
+
+    private Set<String> sharedAddresses = Set.of();
 
     /** The result of a round. */
     public enum RoundResult {
@@ -147,6 +156,7 @@ public final class Synchronizer {
             return RoundResult.WAITING;
         }
         RegistrySnapshot snapshot = source.snapshot();
+        awaitCrashBehindReusedAddress(snapshot);
         status.preserved(snapshot.services().values().stream()
                 .mapToInt(service -> service.preserved().size())
                 .sum());
@@ -174,6 +184,24 @@ public final class Synchronizer {
             reject(snapshot, rejection);
             return RoundResult.FAILED;
         }
+    }
+
+    /**
+     * An address that two instances have begun to share may belong to a crash that is not known yet. A reload should
+     * wait for that, because the servers of an old process cannot be disabled, and it serves one more request on each
+     * idle connection.
+     */
+    private void awaitCrashBehindReusedAddress(RegistrySnapshot snapshot) {
+        Set<String> seen = new HashSet<>();
+        Set<String> shared = snapshot.services().values().stream()
+                .flatMap(service -> service.available().stream())
+                .map(ServiceInstance::address)
+                .filter(address -> !seen.add(address))
+                .collect(Collectors.toSet());
+        if (!running.isEmpty() && !sharedAddresses.containsAll(shared)) {
+            pipeline.rateLimiter().postpone(System.nanoTime(), CRASH_DETECTION);
+        }
+        sharedAddresses = shared;
     }
 
     /**
@@ -215,6 +243,10 @@ public final class Synchronizer {
             status.count(Event.UNCHANGED);
             markRunning(wanted);
             return RoundResult.IN_SYNC;
+        }
+        // A crashed instance cannot wait for the next reload, and must not get the last requests of the old process.
+        if (plan.isReload() && pipeline.target().disableServers(plan.wanted())) {
+            running = List.of();
         }
         long now = System.nanoTime();
         if (plan.isReload() && !pipeline.rateLimiter().untilNext(now).isZero()) {

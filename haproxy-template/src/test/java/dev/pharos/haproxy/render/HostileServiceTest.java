@@ -160,7 +160,11 @@ final class HostileServiceTest {
             orders = orders.with(instance("orders", "i" + each, 1));
         }
         RenderResult result = renderer(Map.of()).render(RegistrySnapshot.EMPTY.with("orders", orders));
-        assertThat(result.files().get(0).text().lines().filter(line -> line.contains(" weight 16 ")))
+        assertThat(result.files()
+                        .get(0)
+                        .text()
+                        .lines()
+                        .filter(line -> line.contains(" weight 16 ") && line.contains("layer7")))
                 .hasSize(4000);
         assertThat(result.rejected().get("orders")).endsWith("a service is limited to 4000 instances");
     }
@@ -193,7 +197,10 @@ final class HostileServiceTest {
         sections.keySet().removeAll(sections(before).keySet());
         assertThat(sections.keySet())
                 .as("%s", context)
-                .isSubsetOf("frontend " + SafeNames.of(name), "backend " + SafeNames.of(name));
+                .isSubsetOf(
+                        "frontend " + SafeNames.of(name),
+                        "backend " + SafeNames.of(name),
+                        "backend __panic." + SafeNames.of(name));
         assertThat(sections.toString()).as("%s", context).doesNotContainPattern("[;#$\"'\\\\]");
         HaproxyConfig.of(text)
                 .backends()

@@ -163,6 +163,8 @@ final class ShippedTemplatesTest {
     void thousands_of_services_are_rendered() {
         String text =
                 renderer().render(TestSnapshots.of(2000, 10)).files().get(0).text();
-        assertThat(text.lines().filter(line -> line.startsWith("    server "))).hasSize(20_000);
+        assertThat(text.lines().filter(line -> line.startsWith("    server ") && line.contains("layer7")))
+                .hasSize(20_000);
+        assertThat(text.lines()).noneMatch(line -> line.contains("balance random"));
     }
 }

@@ -180,7 +180,7 @@ public final class TemplateProcess implements AutoCloseable {
     /** Returns the names of the servers that answer, and the errors of failed requests. */
     public Set<String> visit(String service) {
         Set<String> names = new HashSet<>();
-        for (int each = 0; each < 12; each++) {
+        for (int each = 0; each < 40; each++) {
             try (TestHttpClient client = new TestHttpClient(port, service)) {
                 names.add(client.get("/"));
             } catch (IOException rejected) {

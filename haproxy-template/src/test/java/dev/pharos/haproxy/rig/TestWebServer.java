@@ -26,6 +26,7 @@ public final class TestWebServer implements AutoCloseable {
     private final AtomicInteger served = new AtomicInteger();
     private final CountDownLatch slowHaveCome = new CountDownLatch(1);
     private final CountDownLatch slowMayGo = new CountDownLatch(1);
+    private volatile boolean isFailing;
 
     private TestWebServer(String name, HttpServer server) {
         this.name = name;
@@ -49,6 +50,11 @@ public final class TestWebServer implements AutoCloseable {
 
     private void answer(HttpExchange exchange) throws IOException {
         served.incrementAndGet();
+        if (isFailing) {
+            exchange.sendResponseHeaders(500, -1);
+            exchange.close();
+            return;
+        }
         answer(exchange, name);
     }
 
@@ -82,6 +88,11 @@ public final class TestWebServer implements AutoCloseable {
 
     public void letSlowGo() {
         slowMayGo.countDown();
+    }
+
+    /** Makes the server respond with the status 500, or normally again. */
+    public void setFailing(boolean fails) {
+        isFailing = fails;
     }
 
     public String name() {

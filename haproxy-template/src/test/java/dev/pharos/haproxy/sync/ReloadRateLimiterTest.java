@@ -19,4 +19,15 @@ final class ReloadRateLimiterTest {
         assertThat(rateLimiter.untilNext(SECOND)).isBetween(Duration.ofSeconds(8), Duration.ofSeconds(9));
         assertThat(rateLimiter.untilNext(11 * SECOND)).isZero();
     }
+
+    @Test
+    void a_postponement_cannot_be_extended() {
+        ReloadRateLimiter rateLimiter = new ReloadRateLimiter(2, Duration.ofSeconds(10), Duration.ofSeconds(1), 0);
+        rateLimiter.postpone(10 * SECOND, Duration.ofSeconds(2));
+        assertThat(rateLimiter.untilNext(11 * SECOND)).isEqualTo(Duration.ofSeconds(1));
+
+        rateLimiter.postpone(12 * SECOND, Duration.ofSeconds(2));
+
+        assertThat(rateLimiter.untilNext(12 * SECOND)).isZero();
+    }
 }

@@ -56,7 +56,7 @@ final class DiskFullTest {
 
                 Files.delete(filling);
                 process.awaitServers(SERVICE, Set.of("a", "b"));
-                process.awaitLog("1 server changed without a reload");
+                process.awaitLog("2 servers changed without a reload");
                 process.awaitAgreement();
                 assertThat(traffic.failures()).isEmpty();
                 second.close();
