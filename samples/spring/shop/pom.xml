@@ -29,12 +29,6 @@
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-openfeign</artifactId>
     </dependency>
-    <!-- With this library, Spring Cloud retries a GET on another instance if an instance has crashed. -->
-    <dependency>
-      <groupId>org.springframework.retry</groupId>
-      <artifactId>spring-retry</artifactId>
-      <version>2.0.13</version>
-    </dependency>
   </dependencies>
 
   <build>

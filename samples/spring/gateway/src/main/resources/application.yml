@@ -9,8 +9,3 @@ spring:
           discovery:
             locator:
               enabled: true
-          # Retries a GET if its instance has crashed.
-          default-filters:
-            - name: Retry
-              args:
-                retries: 20

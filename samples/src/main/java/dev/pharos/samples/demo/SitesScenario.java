@@ -51,10 +51,9 @@ final class SitesScenario {
                     : List.of(agent.progress()));
             log.add("site b imports from site a; the console of site b is at "
                     + b.cluster.endpoints()[0] + "/ui/#/sites");
-            ManagedChannel channel = GrpcDiscovery.channel(b.discovery, SERVICE)
-                    .usePlaintext()
-                    .defaultServiceConfig(StockService.RETRY_CONFIG)
-                    .build();
+            ManagedChannel channel =
+                    GrpcDiscovery.channel(b.discovery, SERVICE).usePlaintext().build();
+
             try {
                 for (int round = 0; round < rounds; round++) {
                     runRound(b, view, channel);

@@ -40,8 +40,7 @@ public final class ShopClient implements AutoCloseable {
 
     /** A client that finds the shop by its name in the registry. */
     public static ShopClient discovering(ServiceLocator locator) {
-        HttpClient http =
-                DiscoveryHttpClient.wrap(HttpClient.newHttpClient(), locator).withIdempotentRetries();
+        HttpClient http = DiscoveryHttpClient.wrap(HttpClient.newHttpClient(), locator);
         return new ShopClient(http, URI.create("http://shop"));
     }
 

@@ -29,10 +29,8 @@ public final class ShopServer {
     public static void main(String... arguments) throws IOException, InterruptedException {
         String id = arguments[0];
         DiscoveryClient discovery = DiscoveryClient.connect(Arrays.copyOfRange(arguments, 1, arguments.length));
-        ManagedChannel stock = GrpcDiscovery.channel(discovery, "stock")
-                .usePlaintext()
-                .defaultServiceConfig(StockService.RETRY_CONFIG)
-                .build();
+        ManagedChannel stock =
+                GrpcDiscovery.channel(discovery, "stock").usePlaintext().build();
 
         // Otherwise the operating system delays the end of each response by 40 ms (Nagle's algorithm).
         System.setProperty("sun.net.httpserver.nodelay", "true");

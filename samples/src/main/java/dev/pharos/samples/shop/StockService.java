@@ -1,7 +1,5 @@
 package dev.pharos.samples.shop;
 
-import com.google.gson.Gson;
-import com.google.gson.reflect.TypeToken;
 import com.google.protobuf.StringValue;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -11,7 +9,6 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
@@ -22,26 +19,12 @@ public final class StockService {
     private static final MethodDescriptor<StringValue, StringValue> FIND =
             MethodDescriptor.<StringValue, StringValue>newBuilder()
                     .setType(MethodType.UNARY)
+                    // Corresponds to idempotency_level = NO_SIDE_EFFECTS, so a failed call is repeated elsewhere.
+                    .setSafe(true)
                     .setFullMethodName(NAME + "/Find")
                     .setRequestMarshaller(ProtoUtils.marshaller(StringValue.getDefaultInstance()))
                     .setResponseMarshaller(ProtoUtils.marshaller(StringValue.getDefaultInstance()))
                     .build();
-
-    /**
-     * Retries are safe, because the method is idempotent: if an instance dies during a call, gRPC calls another one.
-     */
-    public static final Map<String, ?> RETRY_CONFIG = new Gson().fromJson("""
-            {"methodConfig": [{
-              "name": [{"service": "samples.Stock"}],
-              "retryPolicy": {
-                "maxAttempts": 4,
-                "initialBackoff": "0.01s",
-                "maxBackoff": "0.1s",
-                "backoffMultiplier": 2,
-                "retryableStatusCodes": ["UNAVAILABLE"]
-              }
-            }]}
-            """, new TypeToken<Map<String, ?>>() {});
 
     private StockService() {}
 

@@ -67,6 +67,7 @@ class MigrationTest extends ProcessFixture {
                 eureka.instance.instance-id=%1$s-%2$d eureka.instance.lease-renewal-interval-in-seconds=1
                 spring.cloud.gateway.server.webflux.route-refresh-listener.enabled=false
                 spring.cloud.loadbalancer.cache.ttl=1s spring.cloud.loadbalancer.retry.enabled=false
+                pharos.discovery.max-retries=0
                 """.formatted(
                         service,
                         port,

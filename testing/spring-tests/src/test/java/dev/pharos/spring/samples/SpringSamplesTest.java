@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("nightly")
 @Timeout(1200)
 class SpringSamplesTest extends ProcessFixture {
-    private static final String NO_RETRY = "--spring.cloud.loadbalancer.retry.enabled=false";
+    private static final String NO_RETRY = "--pharos.discovery.max-retries=0";
     private static final String OPEN = "two orders are open";
 
     private final List<List<String>> memberCommands = new ArrayList<>();
