@@ -711,6 +711,9 @@
     <!-- mvn -pl testing/benchmarks -Pbenchmarks package: builds the jar with the benchmarks, without running tests. -->
     <profile>
       <id>benchmarks</id>
+      <modules>
+        <module>testing/incidents</module>
+      </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>
       </properties>

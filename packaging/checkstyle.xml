@@ -102,7 +102,7 @@
   <module name="SuppressionSingleFilter">
     <!-- Programs that users start in a terminal. -->
     <property name="id" value="NoPrinting"/>
-    <property name="files" value="[\\/]server[\\/]ServerMain\.java$|[\\/]samples[\\/]"/>
+    <property name="files" value="[\\/]server[\\/]ServerMain\.java$|[\\/]samples[\\/]|[\\/]incidents[\\/]"/>
   </module>
   <module name="SuppressionSingleFilter">
     <!-- Bad examples, which the tests of the architecture rules use. -->
