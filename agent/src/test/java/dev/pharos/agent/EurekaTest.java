@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import dev.pharos.agent.ApiClient.Answer;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
+import dev.pharos.formats.internal.ConsumerAck;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import java.io.IOException;
@@ -69,6 +70,12 @@ final class EurekaTest {
     @Test
     void a_heartbeat_at_any_agent_writes_nothing_and_says_when_to_register_again() {
         register("beating", "a:1", ",'lastDirtyTimestamp':'5'");
+        // Both agents have served all applications, so they announce once that they consume the new service.
+        await(() -> assertThat(client.kv().get(Get.prefix("discovery.consumers/beating/")).keyValues().stream()
+                        .mapToInt(
+                                pair -> ConsumerAck.parse(pair.value().toUtf8()).consumers())
+                        .sum())
+                .isEqualTo(2));
         long revision = client.kv().get(Get.key("any")).revision();
         OTHER.put("apps/BEATING/a%3A1?status=UP&lastDirtyTimestamp=5", "");
         assertThat(client.kv().get(Get.key("any")).revision()).isEqualTo(revision);
