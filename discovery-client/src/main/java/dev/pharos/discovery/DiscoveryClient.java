@@ -1,5 +1,6 @@
 package dev.pharos.discovery;
 
+import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
@@ -31,10 +32,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -135,6 +136,10 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         return new DiscoveryClient(client, false, options, defaultCache);
     }
 
+    private Optional<Path> cacheFile(String name) {
+        return Objects.requireNonNull(cacheDirectory.get()).map(directory -> directory.resolve(name + ".services"));
+    }
+
     private static Optional<Path> create(Path directory) {
         try {
             return Optional.of(Files.createDirectories(directory));
@@ -220,7 +225,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         Optional<String> site = parts.matches() ? Optional.of(parts.group(2)) : Optional.empty();
         String name = site.isPresent() ? parts.group(1) : fullName;
         String prefix = keys.servicePrefix(name);
-        Optional<Path> file = cacheDirectory.get().map(directory -> directory.resolve(fullName + ".services"));
+        Optional<Path> file = cacheFile(fullName);
         ServiceCatalog catalog = site.isEmpty()
                 ? ServiceCatalog.open(client, keys, prefix, catalogOptions(file))
                 : ServiceCatalog.openSite(
@@ -277,11 +282,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
      */
     @Internal
     public ServiceCatalog catalog() {
-        return ServiceCatalog.open(
-                client,
-                keys,
-                keys.rootPrefix(),
-                catalogOptions(cacheDirectory.get().map(directory -> directory.resolve("all.services"))));
+        return ServiceCatalog.open(client, keys, keys.rootPrefix(), catalogOptions(cacheFile("all")));
     }
 
     /** Returns the administrative operations, which are also available as {@code bin/pharos services}. */
