@@ -170,6 +170,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     public RegistrySnapshot snapshot() {
         SortedMap<String, ServiceSnapshot> services = new TreeMap<>();
         catalog.services().forEach((name, snapshot) -> services.put(name, StandbyInstances.addTo(forTarget(snapshot))));
+        services.values().removeIf(ServiceSnapshot::isEmpty);
         instancesFile.keep(services);
         keepCrashedServices(services);
         List<Claim> inOrder = new ArrayList<>();
