@@ -71,7 +71,7 @@ final class SelfPreservation {
     /** The leases of instances that were cut off together expire within this time; 0 if the TTL isn't known. */
     private long spreadNanos;
 
-    private final Doubts doubts = new Doubts();
+    private final SuspectTracker suspects = new SuspectTracker();
     /** Whether the current losses have been a mass loss. */
     private boolean wasMassLoss;
     /** Whether the settings were deleted together with the instances, and are kept as long as those are. */
@@ -116,8 +116,8 @@ final class SelfPreservation {
         return !losses.isEmpty();
     }
 
-    Doubts doubts() {
-        return doubts;
+    SuspectTracker suspects() {
+        return suspects;
     }
 
     /** Releases the memory of the lost instances. */
@@ -155,7 +155,7 @@ final class SelfPreservation {
             recentlyAdded.put(instance.id(), nowNanos);
         }
         snapshot = snapshot.with(instance);
-        doubts.onRegistered(instance, nowNanos);
+        suspects.onRegistered(instance, nowNanos);
     }
 
     /** @param mayBeLast false if the key was deleted on purpose, so that only a mass loss keeps the instance */
@@ -163,10 +163,10 @@ final class SelfPreservation {
         recentlyAdded.remove(id);
         if (!losses.containsKey(id)) {
             snapshot.find(id)
-                    .flatMap(shown -> doubts.unlessRefused(shown, refusalNanos(), nowNanos))
+                    .flatMap(shown -> suspects.unlessRefused(shown, refusalNanos(), nowNanos))
                     .filter(ServiceInstance::isAvailable)
                     .ifPresent(instance -> recordLoss(new LostInstance(instance, nowNanos, mayBeLast), nowNanos));
-            doubts.forget(id);
+            suspects.forget(id);
             snapshot = snapshot.without(id);
         }
     }
@@ -207,7 +207,7 @@ final class SelfPreservation {
 
     /** Removes an instance that is certainly gone. */
     void discard(String id) {
-        doubts.forget(id);
+        suspects.forget(id);
         losses.remove(id);
         snapshot = snapshot.without(id);
     }
@@ -241,7 +241,7 @@ final class SelfPreservation {
             return;
         }
         if (result == Reachability.REFUSES && loss == null) {
-            doubts.onRefused(id, nowNanos);
+            suspects.onRefused(id, nowNanos);
         } else if (result == Reachability.REFUSES) {
             discard(id);
         } else if (loss != null) {
@@ -275,8 +275,8 @@ final class SelfPreservation {
             snapshot = snapshot.with(ServiceSettings.EMPTY);
             areSettingsLost = false;
         }
-        snapshot = doubts.avoidSuspects(snapshot);
-        doubts.scheduleProbes(
+        snapshot = suspects.avoidSuspects(snapshot);
+        suspects.scheduleProbes(
                 Maps.filterValues(losses, loss -> !loss.isConfirmed).keySet(), nowNanos);
     }
 
@@ -303,7 +303,7 @@ final class SelfPreservation {
      */
     private boolean needsLastInstances(SelfPreservationOptions current) {
         return current.maxLostShare() < 1
-                && !doubts.hasSuspects()
+                && !suspects.hasSuspects()
                 && snapshot.available().size() == snapshot.preserved().size()
                 && !FailoverPolicy.of(snapshot.settings()).usesOtherSites();
     }

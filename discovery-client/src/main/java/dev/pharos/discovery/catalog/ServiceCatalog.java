@@ -497,10 +497,10 @@ public final class ServiceCatalog implements AutoCloseable {
                 changed.add(name);
                 next = seen == ServiceSnapshot.EMPTY ? next.minus(name) : next.plus(name, seen);
             }
-            if (preservation.doubts().hasDueProbes()) {
+            if (preservation.suspects().hasDueProbes()) {
                 prober.probe(name);
             }
-            if (preservation.doubts().hasSuspects()) {
+            if (preservation.suspects().hasSuspects()) {
                 dueServices.add(name);
             }
             if (preservation.hasLosses()) {
@@ -611,7 +611,7 @@ public final class ServiceCatalog implements AutoCloseable {
         SelfPreservation preservation = preservations.get(service);
         if (preservation != null
                 && preservation.find(id).filter(ServiceInstance::isAvailable).isPresent()) {
-            preservation.doubts().probeSoon(id, System.nanoTime());
+            preservation.suspects().probeSoon(id, System.nanoTime());
             prober.probe(service);
         }
     }
@@ -620,7 +620,7 @@ public final class ServiceCatalog implements AutoCloseable {
         SelfPreservation preservation = closed ? null : preservations.get(service);
         return preservation == null
                 ? Optional.empty()
-                : preservation.doubts().takeDueProbe().flatMap(preservation::find);
+                : preservation.suspects().takeDueProbe().flatMap(preservation::find);
     }
 
     private synchronized void onProbed(ServiceInstance instance, Reachability result) {

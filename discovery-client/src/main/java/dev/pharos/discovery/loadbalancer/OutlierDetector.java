@@ -48,7 +48,7 @@ final class OutlierDetector {
     }
 
     private final OutlierDetectionOptions options;
-    private final Environment environment;
+    private final BalancerEnvironment environment;
     private final Runnable onEjection;
     private final AtomicReferenceArray<@Nullable EndpointHistory> histories = new AtomicReferenceArray<>(HISTORIES);
     /** When the result of {@link #review} becomes outdated. */
@@ -77,7 +77,7 @@ final class OutlierDetector {
 
     private volatile long widenedUntil;
 
-    OutlierDetector(OutlierDetectionOptions options, Environment environment, Runnable onEjection) {
+    OutlierDetector(OutlierDetectionOptions options, BalancerEnvironment environment, Runnable onEjection) {
         this.options = options;
         this.environment = environment;
         this.onEjection = onEjection;

@@ -36,7 +36,7 @@ public final class ServiceLoadBalancer {
     private final Supplier<ServiceSnapshot> source;
     private final LoadBalancerOptions options;
     private final Listener listener;
-    private final Environment environment;
+    private final BalancerEnvironment environment;
     private final OutlierDetector detector;
     private final RetryBudget retryBudget = new RetryBudget();
     private final AtomicInteger activeCalls = new AtomicInteger();
@@ -83,11 +83,14 @@ public final class ServiceLoadBalancer {
      */
     @Internal
     public ServiceLoadBalancer(Supplier<ServiceSnapshot> source, LoadBalancerOptions options, Listener listener) {
-        this(source, options, listener, Environment.system());
+        this(source, options, listener, BalancerEnvironment.system());
     }
 
     ServiceLoadBalancer(
-            Supplier<ServiceSnapshot> source, LoadBalancerOptions options, Listener listener, Environment environment) {
+            Supplier<ServiceSnapshot> source,
+            LoadBalancerOptions options,
+            Listener listener,
+            BalancerEnvironment environment) {
         this.source = source;
         this.options = options;
         this.listener = listener;

@@ -37,7 +37,8 @@ final class ServiceLoadBalancerTest {
                 () -> snapshot,
                 options,
                 meter -> {},
-                new Environment(new AtomicLong()::incrementAndGet, Instant::now, new SplittableRandom(1)::nextDouble));
+                new BalancerEnvironment(
+                        new AtomicLong()::incrementAndGet, Instant::now, new SplittableRandom(1)::nextDouble));
     }
 
     /** Returns the share of the calls that each instance gets. */

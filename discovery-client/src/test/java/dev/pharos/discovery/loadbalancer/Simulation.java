@@ -102,8 +102,8 @@ final class Simulation {
 
     /** @param requests returns the method and the path of each request */
     void addCaller(LoadBalancerOptions options, double perSecond, Supplier<String> requests) {
-        Environment environment =
-                new Environment(() -> nanos, () -> Instant.ofEpochSecond(3600, nanos), random::nextDouble);
+        BalancerEnvironment environment =
+                new BalancerEnvironment(() -> nanos, () -> Instant.ofEpochSecond(3600, nanos), random::nextDouble);
         ServiceLoadBalancer balancer = new ServiceLoadBalancer(
                 () -> snapshot,
                 options,

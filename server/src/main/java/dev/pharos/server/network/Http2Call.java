@@ -112,7 +112,7 @@ public final class Http2Call {
     }
 
     /** Begins to observe how the connection ends. Must be called while this call is {@link #current}. */
-    public RemoteEnd remoteEnd() {
-        return RemoteEnd.of(ctx.channel());
+    public DisconnectDetector disconnectDetector() {
+        return DisconnectDetector.of(ctx.channel());
     }
 }

@@ -46,7 +46,7 @@ final class Backend {
     private boolean isWarm;
 
     public static void main(String[] arguments) throws IOException {
-        Child.serve(new Backend()::execute);
+        ChildProcess.serve(new Backend()::execute);
     }
 
     /** The method has side effects, so no call to it is repeated. */

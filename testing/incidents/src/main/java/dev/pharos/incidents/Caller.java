@@ -91,7 +91,7 @@ final class Caller {
 
     public static void main(String[] arguments) throws IOException {
         System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host");
-        Child.serve(new Caller()::execute);
+        ChildProcess.serve(new Caller()::execute);
     }
 
     private String execute(String[] words) {

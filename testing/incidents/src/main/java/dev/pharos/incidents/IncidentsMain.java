@@ -2,7 +2,7 @@ package dev.pharos.incidents;
 
 import com.google.common.collect.Lists;
 import dev.pharos.incidents.Caller.Route;
-import dev.pharos.incidents.Lab.Cost;
+import dev.pharos.incidents.IncidentRun.Cost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ public final class IncidentsMain {
                         () -> ProcessHandle.current().descendants().toList().forEach(ProcessHandle::destroyForcibly)));
         Path directory = Files.createTempDirectory("incidents");
         System.err.println("The logs are in " + directory);
-        Lab lab = new Lab(directory, text.apply("--consul"));
+        IncidentRun lab = new IncidentRun(directory, text.apply("--consul"));
         List<Cost> costs = new ArrayList<>();
         for (List<Incident> batch :
                 batches(text.apply("--only"), number.applyAsInt("--runs"), number.applyAsInt("--parallel"))) {

@@ -75,7 +75,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
 
     private final KvOperations kv;
     private final LeaseOperations leases;
-    private final Payers payers;
+    private final DelegatedPrincipals principals;
     private final int maxOperations;
 
     private final WatchHub hub;
@@ -119,7 +119,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
         this.memory = memory;
         this.kv = kv;
         this.leases = leases;
-        this.payers = new Payers(member, quotas);
+        this.principals = new DelegatedPrincipals(member, quotas);
         this.maxOperations = Math.min(MAX_OPERATIONS, maxTxnOperations);
     }
 
@@ -197,7 +197,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
         private @Nullable Account account;
 
         /** The tenant under whose name the acknowledgements are written; set by the first request. */
-        private Tenant payer = Payers.UNLIMITED_ADDRESSES;
+        private Tenant payer = DelegatedPrincipals.UNLIMITED_ADDRESSES;
 
         private long lease;
 
@@ -222,7 +222,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
             return writers.computeIfAbsent(
                     payer,
                     tenant -> new ConsumerAckWriter(
-                            kv, leases, payers.principalOf(tenant, Rpc.ACKNOWLEDGE), maxOperations));
+                            kv, leases, principals.principalOf(tenant, Rpc.ACKNOWLEDGE), maxOperations));
         }
 
         private void requestNext() {
@@ -261,7 +261,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
         private Status apply(AcknowledgeRequest request) {
             lease = request.getLease();
             if (account == null) {
-                payer = payers.payerFor(callAccount.tenant());
+                payer = principals.payerFor(callAccount.tenant());
                 // All consumers of a tenant count as one connection, so they leave room for its calls.
                 account =
                         memory.open(callAccount.tenant(), ConsumerService.this).evictableBy(this::evict);
@@ -338,7 +338,8 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
                             .filter(rejections::containsKey)
                             .findAny()
                             .map(rejections::get);
-            if (rejection.isPresent() || (account != null && !payer.equals(payers.payerFor(callAccount.tenant())))) {
+            if (rejection.isPresent()
+                    || (account != null && !payer.equals(principals.payerFor(callAccount.tenant())))) {
                 endAndRemove(rejection.orElse(
                         Status.ABORTED.withDescription("the quota of the client address has changed")));
                 return;

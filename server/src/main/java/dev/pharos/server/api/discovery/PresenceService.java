@@ -15,8 +15,8 @@ import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.server.cluster.peer.PeerClient;
+import dev.pharos.server.network.DisconnectDetector;
 import dev.pharos.server.network.Http2Call;
-import dev.pharos.server.network.RemoteEnd;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.Tenant;
@@ -62,7 +62,7 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
 
     private final MemberContext member;
     private final PeerClient peers;
-    private final Payers payers;
+    private final DelegatedPrincipals principals;
     private final InstanceMarker marker;
 
     @GuardedBy("this")
@@ -87,7 +87,7 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
             KvOperations kv, PeerClient peers, TenantQuotas quotas, FairExecutor readers, int maxTxnOperations) {
         this.member = kv.member();
         this.peers = peers;
-        this.payers = new Payers(member, quotas);
+        this.principals = new DelegatedPrincipals(member, quotas);
         this.marker = new InstanceMarker(kv, readers, maxTxnOperations);
     }
 
@@ -96,7 +96,7 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
         return new Attendance(
                 (ServerCallStreamObserver<AttendResponse>) call,
                 ChargedCall.currentAccount().tenant(),
-                Optional.ofNullable(Http2Call.current()).map(Http2Call::remoteEnd));
+                Optional.ofNullable(Http2Call.current()).map(Http2Call::disconnectDetector));
     }
 
     /** Returns whether a client holds a stream for the lease at this member. */
@@ -115,7 +115,7 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
     private synchronized void onBroken(Attendance stream) {
         if (streams.remove(stream.lease, stream) && isAbandoned(stream.lease)) {
             Map<Long, Absence> own =
-                    absences.computeIfAbsent(payers.payerFor(stream.tenant), payer -> new LinkedHashMap<>());
+                    absences.computeIfAbsent(principals.payerFor(stream.tenant), payer -> new LinkedHashMap<>());
             own.remove(stream.lease);
             own.put(stream.lease, new Absence(stream.hasCrashed(), ticks + GRACE_TICKS));
         }
@@ -130,7 +130,7 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
                 .forEach((payer, batch) -> whenDone(
                         attendedElsewhere(batch.keySet()).thenCompose(attended -> {
                             batch.keySet().removeIf(lease -> attended.contains(lease) || !isAbandoned(lease));
-                            return marker.mark(payers.principalOf(payer, Rpc.ATTEND), batch);
+                            return marker.mark(principals.principalOf(payer, Rpc.ATTEND), batch);
                         }),
                         (done, failure) -> onBatchEnded(payer, failure)));
     }
@@ -202,7 +202,7 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
     private final class Attendance implements StreamObserver<AttendRequest> {
         private final ServerCallStreamObserver<AttendResponse> call;
         private final Tenant tenant;
-        private final Optional<RemoteEnd> client;
+        private final Optional<DisconnectDetector> client;
         private volatile long lease;
         private volatile boolean isDirect;
 
@@ -212,7 +212,7 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
         @GuardedBy("this")
         private int requests;
 
-        Attendance(ServerCallStreamObserver<AttendResponse> call, Tenant tenant, Optional<RemoteEnd> client) {
+        Attendance(ServerCallStreamObserver<AttendResponse> call, Tenant tenant, Optional<DisconnectDetector> client) {
             this.call = call;
             this.tenant = tenant;
             this.client = client;
@@ -222,12 +222,13 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
 
         /** A living client cancels its streams before it closes a connection. */
         CompletableFuture<Boolean> hasCrashed() {
-            RemoteEnd.State state =
-                    client.filter(end -> isDirect).map(RemoteEnd::state).orElse(RemoteEnd.State.NOT_CLOSED);
-            return client.flatMap(RemoteEnd::address)
-                    .filter(address -> state == RemoteEnd.State.RESET)
+            DisconnectDetector.State state = client.filter(end -> isDirect)
+                    .map(DisconnectDetector::state)
+                    .orElse(DisconnectDetector.State.NOT_CLOSED);
+            return client.flatMap(DisconnectDetector::address)
+                    .filter(address -> state == DisconnectDetector.State.RESET)
                     .map(address -> marker.refusesConnection(tenant, lease, address.getAddress()))
-                    .orElseGet(() -> CompletableFuture.completedFuture(state == RemoteEnd.State.SHUT_DOWN));
+                    .orElseGet(() -> CompletableFuture.completedFuture(state == DisconnectDetector.State.SHUT_DOWN));
         }
 
         @Override
@@ -239,7 +240,7 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
                 lease = request.getLease();
                 add(this);
                 AttendResponse.Builder response = AttendResponse.newBuilder();
-                client.flatMap(RemoteEnd::address)
+                client.flatMap(DisconnectDetector::address)
                         .ifPresent(address -> response.setIp(
                                         ByteString.copyFrom(address.getAddress().getAddress()))
                                 .setPort(address.getPort()));

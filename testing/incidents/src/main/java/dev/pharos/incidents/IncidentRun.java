@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The registries, the proxy and the callers, and the incidents that happen to the services between them. */
-final class Lab {
+final class IncidentRun {
     private static final String HOST = "10.9.0.1";
     private static final String CONSUL = "http://127.0.0.1:8500/v1/";
     /** Outlasts the slow start of new instances. */
@@ -31,25 +31,25 @@ final class Lab {
     private final Path directory;
     private final String consulProgram;
     private final HttpClient http = HttpClient.newHttpClient();
-    private final Map<Route, Child> callers = new EnumMap<>(Route.class);
-    private final List<Child> registries = new ArrayList<>();
+    private final Map<Route, ChildProcess> callers = new EnumMap<>(Route.class);
+    private final List<ChildProcess> registries = new ArrayList<>();
     private final AtomicInteger ports = new AtomicInteger(10_000);
     /** Hosts the instances to which nothing happens. */
-    private final Child survivors;
+    private final ChildProcess survivors;
 
-    private Child proxy;
+    private ChildProcess proxy;
     private int trials;
 
     /** The bad calls of one path in one trial. */
     record Cost(Incident incident, Route route, int failed, int slow, int misrouted) {}
 
-    Lab(Path directory, String consulProgram) throws IOException, InterruptedException {
+    IncidentRun(Path directory, String consulProgram) throws IOException, InterruptedException {
         this.directory = directory;
         this.consulProgram = consulProgram;
-        Child.shell("ip link set lo up; ip address add " + HOST + "/32 dev lo");
+        ChildProcess.shell("ip link set lo up; ip address add " + HOST + "/32 dev lo");
         startRegistries();
         this.proxy = startProxy();
-        this.survivors = Child.program(directory, "survivors", List.of(), Backend.class);
+        this.survivors = ChildProcess.program(directory, "survivors", List.of(), Backend.class);
         startCallers();
     }
 
@@ -59,20 +59,21 @@ final class Lab {
 
     private void startRegistries() throws IOException, InterruptedException {
         String url = "http://" + Backend.REGISTRY;
-        registries.add(Child.server(
+        registries.add(ChildProcess.server(
                 directory,
                 "pharos",
                 bin("pharos"),
                 "--data-dir=" + directory.resolve("data"),
                 "--listen-client-urls=" + url,
                 "--advertise-client-urls=" + url));
-        registries.add(Child.server(directory, "consul-agent", consulProgram, "agent", "-dev", "-log-level=err"));
+        registries.add(
+                ChildProcess.server(directory, "consul-agent", consulProgram, "agent", "-dev", "-log-level=err"));
         awaitPage(url + "/health");
         awaitPage(CONSUL + "catalog/services");
     }
 
-    private Child startProxy() throws IOException, InterruptedException {
-        Child started = Child.server(
+    private ChildProcess startProxy() throws IOException, InterruptedException {
+        ChildProcess started = ChildProcess.server(
                 directory,
                 "haproxy-template",
                 bin("haproxy-template"),
@@ -86,14 +87,15 @@ final class Lab {
 
     private void startCallers() throws IOException {
         for (Route route : Route.values()) {
-            Child caller = Child.program(directory, route.name().toLowerCase(Locale.ROOT), List.of(), Caller.class);
+            ChildProcess caller =
+                    ChildProcess.program(directory, route.name().toLowerCase(Locale.ROOT), List.of(), Caller.class);
             callers.put(route, caller);
             caller.ask("route", route);
         }
     }
 
     private void awaitPage(String url) throws IOException, InterruptedException {
-        Child.shell(
+        ChildProcess.shell(
                 "curl --silent --fail --noproxy '*' --retry 300 --retry-delay 1 --retry-all-errors --output /dev/null "
                         + url);
     }
@@ -138,7 +140,7 @@ final class Lab {
         private final String service = "service" + number;
         private final Incident incident;
         private final int perSecond;
-        private final Child victim;
+        private final ChildProcess victim;
         private final List<Integer> victimPorts = new ArrayList<>();
         private final Set<Route> failedFirstCalls = EnumSet.noneOf(Route.class);
         private long struckAt;
@@ -147,7 +149,7 @@ final class Lab {
             this.incident = incident;
             this.perSecond = perSecond;
             boolean isRemote = incident == Incident.DROPPED_PACKETS;
-            this.victim = Child.program(
+            this.victim = ChildProcess.program(
                     directory, service, isRemote ? List.of("unshare", "--net") : List.of(), Backend.class);
             victim.ask(incident == Incident.TERM_WITH_HOOK ? "hook" : "ready");
             String host = isRemote ? connectHost() : HOST;
@@ -166,7 +168,7 @@ final class Lab {
 
         /** The permanent neighbor keeps the kernel from reporting that the host has become unreachable. */
         private String connectHost() throws IOException, InterruptedException {
-            Child.shell("""
+            ChildProcess.shell("""
                     n=%d pid=%d
                     ip link add v$n type veth peer name eth0 address 02:00:00:00:00:02 netns $pid
                     ip address add 10.9.$n.1/24 dev v$n
@@ -179,7 +181,8 @@ final class Lab {
         }
 
         /** Consul gets the check of Spring Cloud's starter. Instances that start later have to pass it first. */
-        private void start(Child process, String name, String host, int port) throws IOException, InterruptedException {
+        private void start(ChildProcess process, String name, String host, int port)
+                throws IOException, InterruptedException {
             process.ask("start", name, host, port);
             tellConsul("register", """
                     {"ID": "%1$s-%3$d", "Name": "%1$s", "Address": "%2$s", "Port": %3$d,
@@ -189,20 +192,20 @@ final class Lab {
 
         /** The first call of a JVM loads many classes, so the load begins after it. */
         void startLoad() throws IOException {
-            for (Map.Entry<Route, Child> caller : callers.entrySet()) {
+            for (Map.Entry<Route, ChildProcess> caller : callers.entrySet()) {
                 if (!Boolean.parseBoolean(caller.getValue().ask("call", service)) && struckAt != 0) {
                     failedFirstCalls.add(caller.getKey());
                 }
             }
             struckAt = struckAt == 0 ? 0 : System.currentTimeMillis();
-            for (Child caller : callers.values()) {
+            for (ChildProcess caller : callers.values()) {
                 caller.ask("load", service, perSecond);
             }
         }
 
         void strike() throws IOException, InterruptedException {
             if (incident.needsOutage()) {
-                registries.forEach(Child::close);
+                registries.forEach(ChildProcess::close);
                 registries.clear();
             }
             struckAt = System.currentTimeMillis();
@@ -218,10 +221,11 @@ final class Lab {
                     victim.ask("sicken", incident);
                     start(victim, service, HOST, ports.addAndGet(2));
                 }
-                case DROPPED_PACKETS -> Child.shell("nsenter -n -t " + victim.pid() + " ip address flush dev eth0");
+                case DROPPED_PACKETS ->
+                    ChildProcess.shell("nsenter -n -t " + victim.pid() + " ip address flush dev eth0");
                 case REPLACED, PORT_REUSED, PORTS_REUSED, ONLY_PORT_REUSED -> replaceVictims();
                 case RESTART_IN_OUTAGE -> {
-                    callers.values().forEach(Child::close);
+                    callers.values().forEach(ChildProcess::close);
                     proxy.close();
                     startCallers();
                     proxy = startProxy();
@@ -243,7 +247,7 @@ final class Lab {
 
         List<Cost> finish() throws IOException {
             List<Cost> costs = new ArrayList<>();
-            for (Map.Entry<Route, Child> caller : callers.entrySet()) {
+            for (Map.Entry<Route, ChildProcess> caller : callers.entrySet()) {
                 int[] counts = Arrays.stream(caller.getValue()
                                 .ask("report", service, struckAt, struckAt + MEASURED_MILLIS)
                                 .split(" ", -1))

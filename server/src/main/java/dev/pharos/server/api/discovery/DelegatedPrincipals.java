@@ -9,7 +9,7 @@ import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.Tenant;
 
 /** Decides in whose name a member writes for its clients, so that their permissions and quotas apply. */
-record Payers(MemberContext member, TenantQuotas quotas) {
+record DelegatedPrincipals(MemberContext member, TenantQuotas quotas) {
     /** Without authentication, the clients that have no quota share their writes. */
     static final Tenant UNLIMITED_ADDRESSES = new Tenant(Tenant.Kind.ADDRESS, "consumers");
 

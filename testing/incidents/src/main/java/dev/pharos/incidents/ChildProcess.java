@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A child process. The benchmark's own programs answer each line on their standard input with one line. */
-final class Child implements AutoCloseable {
+final class ChildProcess implements AutoCloseable {
     private final Process process;
     private final Path log;
 
@@ -22,16 +22,16 @@ final class Child implements AutoCloseable {
         String execute(String[] words) throws Exception;
     }
 
-    private Child(ProcessBuilder builder, Path directory, String name) throws IOException {
+    private ChildProcess(ProcessBuilder builder, Path directory, String name) throws IOException {
         this.log = directory.resolve(name + ".log");
         builder.environment().put("PHAROS_CACHE_DIR", directory.resolve("cache").toString());
         this.process = builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
     }
 
-    static Child server(Path directory, String name, String... command) throws IOException {
+    static ChildProcess server(Path directory, String name, String... command) throws IOException {
         File log = directory.resolve(name + ".log").toFile();
-        return new Child(
+        return new ChildProcess(
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log)),
@@ -40,7 +40,7 @@ final class Child implements AutoCloseable {
     }
 
     /** The optimizing compilers of a dozen JVMs would delay more calls than the incidents do. */
-    static Child program(Path directory, String name, List<String> launcher, Class<?> main) throws IOException {
+    static ChildProcess program(Path directory, String name, List<String> launcher, Class<?> main) throws IOException {
         List<String> command = new ArrayList<>(launcher);
         command.addAll(List.of(
                 "java",
@@ -54,7 +54,7 @@ final class Child implements AutoCloseable {
                 "-cp",
                 System.getProperty("java.class.path"),
                 main.getName()));
-        return new Child(new ProcessBuilder(command), directory, name);
+        return new ChildProcess(new ProcessBuilder(command), directory, name);
     }
 
     /** Runs the loop of a child, until its parent ends. */

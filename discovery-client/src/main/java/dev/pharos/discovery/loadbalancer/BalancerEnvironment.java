@@ -12,10 +12,10 @@ import java.util.function.LongSupplier;
  * @param wallClock the clock with which the registration times of instances are compared
  * @param random returns numbers from 0, inclusive, to 1, exclusive
  */
-record Environment(LongSupplier nanos, InstantSource wallClock, DoubleSupplier random) {
-    static Environment system() {
+record BalancerEnvironment(LongSupplier nanos, InstantSource wallClock, DoubleSupplier random) {
+    static BalancerEnvironment system() {
         long origin = System.nanoTime();
-        return new Environment(
+        return new BalancerEnvironment(
                 () -> System.nanoTime() - origin,
                 InstantSource.system(),
                 () -> ThreadLocalRandom.current().nextDouble());

@@ -12,7 +12,7 @@ import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
 
 /** The client's end of a connection. */
-public final class RemoteEnd extends ChannelDuplexHandler {
+public final class DisconnectDetector extends ChannelDuplexHandler {
     private final Optional<InetSocketAddress> address;
     private boolean isClosedHere;
     private boolean hasFailed;
@@ -27,15 +27,15 @@ public final class RemoteEnd extends ChannelDuplexHandler {
         RESET
     }
 
-    private RemoteEnd(Channel connection) {
+    private DisconnectDetector(Channel connection) {
         this.address = connection.remoteAddress() instanceof InetSocketAddress ip ? Optional.of(ip) : Optional.empty();
     }
 
     /** Must be called on the connection's event loop. */
-    static RemoteEnd of(Channel connection) {
-        RemoteEnd end = connection.pipeline().get(RemoteEnd.class);
+    static DisconnectDetector of(Channel connection) {
+        DisconnectDetector end = connection.pipeline().get(DisconnectDetector.class);
         if (end == null) {
-            end = new RemoteEnd(connection);
+            end = new DisconnectDetector(connection);
             connection.pipeline().addFirst(end);
         }
         return end;

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * The instances of one service whose process may have ended: which of them are suspect, which have refused a
  * connection, and which should be probed next. Not thread-safe. The time is passed in.
  */
-final class Doubts {
+final class SuspectTracker {
     private static final long FIRST_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** A refusal and a suspicion that are this close together have the same cause. */
