@@ -2,8 +2,8 @@ package dev.pharos.discovery.catalog;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.internal.CallbackThreadPool;
-import dev.pharos.discovery.internal.Reachability;
 import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.wire.internal.Reachability;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +50,9 @@ final class InstanceProber {
             Optional<ServiceInstance> instance = nextDue.apply(service.get());
             if (instance.isPresent()) {
                 probe(service.get());
-                onResult.accept(instance.get(), Reachability.of(instance.get()));
+                onResult.accept(
+                        instance.get(),
+                        Reachability.of(instance.get().host(), instance.get().port()));
             }
         }
     }

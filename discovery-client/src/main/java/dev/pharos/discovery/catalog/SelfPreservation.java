@@ -1,13 +1,13 @@
 package dev.pharos.discovery.catalog;
 
 import com.google.common.collect.Maps;
-import dev.pharos.discovery.internal.Reachability;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.FailoverPolicy;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Reachability;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

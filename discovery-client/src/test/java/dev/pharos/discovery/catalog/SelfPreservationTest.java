@@ -3,12 +3,12 @@ package dev.pharos.discovery.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.discovery.TestInstances;
-import dev.pharos.discovery.internal.Reachability;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.Presence;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.Reachability;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

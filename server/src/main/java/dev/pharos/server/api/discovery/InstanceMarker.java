@@ -1,6 +1,7 @@
 package dev.pharos.server.api.discovery;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Streams;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.MalformedValueException;
@@ -12,7 +13,7 @@ import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.runtime.budget.FairExecutor;
-import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.internal.Reachability;
 import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
@@ -21,11 +22,7 @@ import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
-import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +41,6 @@ final class InstanceMarker {
     private static final int MAX_RECORDS_PER_LEASE = 1000;
 
     private static final int MAX_PROBES = 32;
-    private static final int PROBE_TIMEOUT_MILLIS = 400;
 
     private final KvOperations kv;
     private final FairExecutor readers;
@@ -79,34 +75,29 @@ final class InstanceMarker {
         }
         return CompletableFuture.completedFuture(lease)
                 .thenApplyAsync(this::firstPortOf, readers.of(tenant))
-                .thenCompose(port -> connect(new InetSocketAddress(client, port)))
-                .handle((connected, failure) -> {
+                .thenApplyAsync(
+                        port -> port.map(number -> Reachability.of(client.getHostAddress(), number)),
+                        InstanceMarker::runOnNewThread)
+                .handle((result, failure) -> {
                     probes.release();
-                    return failure != null && CompletionCause.of(failure) instanceof ConnectException;
+                    return Optional.of(Reachability.REFUSES).equals(result);
                 });
     }
 
-    /** Throws if the lease has no instance with a port. */
-    private int firstPortOf(long lease) {
-        KeyRange key = KeyRange.single(marksOf(lease, Presence.SUSPECT).next().key());
-        return decode(kv.view().range(RangeQuery.of(key)).kvs().get(0).value()).port();
+    private Optional<Integer> firstPortOf(long lease) {
+        return Streams.stream(marksOf(lease, Presence.SUSPECT))
+                .limit(1)
+                .flatMap(mark -> kv.view().range(RangeQuery.of(KeyRange.single(mark.key()))).kvs().stream())
+                .map(stored -> decode(stored.value()))
+                .filter(instance -> !instance.ports().isEmpty())
+                .map(ServiceInstance::port)
+                .findFirst();
     }
 
-    private static CompletableFuture<Void> connect(InetSocketAddress address) {
-        CompletableFuture<Void> connected = new CompletableFuture<>();
-        Thread thread = new Thread(
-                () -> {
-                    try (Socket socket = new Socket()) {
-                        socket.connect(address, PROBE_TIMEOUT_MILLIS);
-                        connected.complete(null);
-                    } catch (IOException failure) {
-                        connected.completeExceptionally(failure);
-                    }
-                },
-                "probe-instance");
+    private static void runOnNewThread(Runnable probe) {
+        Thread thread = new Thread(probe, "probe-instance");
         thread.setDaemon(true);
         thread.start();
-        return connected;
     }
 
     /** The names of an instance are not part of its value. */

@@ -1,9 +1,9 @@
 package dev.pharos.spring.internal.discovery;
 
 import com.google.common.base.Throwables;
-import dev.pharos.discovery.internal.Reachability;
 import dev.pharos.discovery.loadbalancer.BalancedCall;
 import dev.pharos.discovery.loadbalancer.BalancedCall.Result;
+import dev.pharos.wire.internal.Reachability;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;

@@ -1,6 +1,5 @@
-package dev.pharos.discovery.internal;
+package dev.pharos.wire.internal;
 
-import dev.pharos.formats.registry.ServiceInstance;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -16,11 +15,6 @@ public enum Reachability {
     SILENT;
 
     private static final int TIMEOUT_MILLIS = 1000;
-
-    /** Connects to the main port of an instance, which blocks for up to a second. */
-    public static Reachability of(ServiceInstance instance) {
-        return of(instance.host(), instance.port());
-    }
 
     /** Connects to an address, which blocks for up to a second. */
     public static Reachability of(String host, int port) {
