@@ -17,7 +17,7 @@ final class RegisteringProgram {
         String[] endpoints = List.of(arguments).subList(4, arguments.length).toArray(String[]::new);
         Client client = Client.connect(endpoints);
         DiscoveryClient discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
-        // The hook comes first, because the program may be terminated as soon as its last instance is visible.
+
         IntStream.range(Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]))
                 .forEach(number -> discovery.register(RegistrationRequest.of(arguments[0])
                         .withId("i" + number)

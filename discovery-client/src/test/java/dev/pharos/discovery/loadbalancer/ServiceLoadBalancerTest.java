@@ -52,8 +52,9 @@ final class ServiceLoadBalancerTest {
         return shares;
     }
 
-    /** Makes calls, of which those to the given instances fail. */
-    private static void fail(ServiceLoadBalancer balancer, Result result, Predicate<String> isSick) {
+    /** Makes calls, of which those to the given instances fail, and returns the number of failures. */
+    private static int fail(ServiceLoadBalancer balancer, Result result, Predicate<String> isSick) {
+        int failures = 0;
         for (int i = 0; i < 1000; i++) {
             BalancedCall call = BalancedCall.of("test", false);
             String id = call.choose(balancer, LoadBalancingStrategy.minLoaded(), any -> true)
@@ -61,7 +62,9 @@ final class ServiceLoadBalancerTest {
                     .start()
                     .id();
             call.finish(isSick.test(id) ? result : Result.SUCCESS);
+            failures += isSick.test(id) ? 1 : 0;
         }
+        return failures;
     }
 
     @Test
@@ -111,9 +114,9 @@ final class ServiceLoadBalancerTest {
     }
 
     @Test
-    void failures_eject_an_instance() {
+    void a_few_failures_eject_an_instance() {
         ServiceLoadBalancer balancer = balancer(LoadBalancerOptions.defaults());
-        fail(balancer, Result.BROKEN, "a"::equals);
+        assertThat(fail(balancer, Result.BROKEN, "a"::equals)).isBetween(2, 5);
         assertThat(shares(balancer, LoadBalancingStrategy.weightedRandom())).containsOnlyKeys("b", "c", "d");
     }
 
@@ -158,15 +161,16 @@ final class ServiceLoadBalancerTest {
         Map<String, Double> shares = shares(balancer, LoadBalancingStrategy.weightedRandom());
         assertThat(shares).hasSize(20);
         assertThat(shares.get("a")).isCloseTo(1.4 / 20, within(0.02));
-        fail(balancer, Result.TIMED_OUT, id -> id.startsWith("lost"));
+        assertThat(fail(balancer, Result.TIMED_OUT, id -> id.startsWith("lost")))
+                .isEqualTo(19);
         assertThat(shares(balancer, LoadBalancingStrategy.weightedRandom())).containsOnlyKeys("a");
     }
 
     @Test
-    void all_preserved_instances_that_do_not_respond_are_ejected() {
+    void a_preserved_instance_is_ejected_after_one_unanswered_call() {
         snapshot = ServiceSnapshot.EMPTY.withPreserved(A).withPreserved(B).withPreserved(C);
         ServiceLoadBalancer balancer = balancer(LoadBalancerOptions.defaults());
-        fail(balancer, Result.TIMED_OUT, Set.of("a", "b")::contains);
+        assertThat(fail(balancer, Result.TIMED_OUT, Set.of("a", "b")::contains)).isEqualTo(2);
         assertThat(shares(balancer, LoadBalancingStrategy.weightedRandom())).containsOnlyKeys("c");
     }
 

@@ -47,11 +47,11 @@ public final class IncidentsMain {
                         () -> ProcessHandle.current().descendants().toList().forEach(ProcessHandle::destroyForcibly)));
         Path directory = Files.createTempDirectory("incidents");
         System.err.println("The logs are in " + directory);
-        IncidentRun lab = new IncidentRun(directory, text.apply("--consul"));
+        IncidentRun incidents = new IncidentRun(directory, text.apply("--consul"));
         List<Cost> costs = new ArrayList<>();
         for (List<Incident> batch :
                 batches(text.apply("--only"), number.applyAsInt("--runs"), number.applyAsInt("--parallel"))) {
-            List<Cost> latest = lab.run(batch, number.applyAsInt("--instances"), number.applyAsInt("--rate"));
+            List<Cost> latest = incidents.run(batch, number.applyAsInt("--instances"), number.applyAsInt("--rate"));
             System.err.print(rows(latest));
             costs.addAll(latest);
         }
