@@ -109,6 +109,9 @@ final class DelegationTest {
                         .withDrainTimeout(Duration.ZERO))
                 .registered()
                 .join();
+        // The client reports the proxy one round trip after its first request.
+        Await.until(() -> discovery.service("orders").snapshot().size() == 1);
+        discovery.service("orders").syncAsync().join();
         resources.push(proxy::heal);
 
         proxy.dropRequests();

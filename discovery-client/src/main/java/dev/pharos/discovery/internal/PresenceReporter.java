@@ -93,11 +93,11 @@ final class PresenceReporter implements SessionListener {
         public void onMessage(AttendResponse seen) {
             schedule(0, () -> {
                 backoff.reset();
-                if (!isConfirmed && isOwnAddress(seen)) {
+                if (!isConfirmed) {
                     isConfirmed = true;
                     requests.send(AttendRequest.newBuilder()
                             .setLease(lease)
-                            .setDirect(true)
+                            .setDirect(isOwnAddress(seen))
                             .build());
                 }
             });

@@ -2,9 +2,14 @@ package dev.pharos.discovery.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.channel.LeaderRequirement;
+import dev.pharos.client.internal.channel.RequestStream;
+import dev.pharos.client.internal.channel.StreamListener;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
@@ -22,14 +27,19 @@ import dev.pharos.testkit.resource.ResourceStack;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.testservers.JavaProcess;
 import dev.pharos.testservers.TestApplications;
+import dev.pharos.wire.proto.pharospb.AttendRequest;
+import dev.pharos.wire.proto.pharospb.AttendResponse;
+import dev.pharos.wire.proto.pharospb.InstancesGrpc;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
@@ -69,6 +79,7 @@ final class CrashDetectionTest {
                 discovery.register(request(id, Integer.parseInt(arguments[1]))
                         .withLifetime(id.equals("other") ? Lifetime.OTHER_PROCESS : Lifetime.THIS_PROCESS));
             }
+            discovery.service("orders");
             new CountDownLatch(1).await();
         }
     }
@@ -96,6 +107,7 @@ final class CrashDetectionTest {
         return resources.push(JavaProcess.start(
                 Application.class,
                 folder.resolve("application.log"),
+                Map.of("PHAROS_CACHE_DIR", folder.resolve("default-cache").toString()),
                 credentialsFor(cluster.endpoint()).toString(),
                 Integer.toString(port.getLocalPort()),
                 ids));
@@ -260,5 +272,49 @@ final class CrashDetectionTest {
 
         Await.until(() -> stored("a").value().toUtf8().contains(Presence.KEY));
         assertThat(stored("a").value().toUtf8()).contains(mark);
+    }
+
+    @Test
+    void a_client_that_cancels_its_stream_is_not_marked() throws Exception {
+        startCluster(1);
+        Client client = registry.connect();
+        resources
+                .push(DiscoveryClient.of(client))
+                .register(request("a", port.getLocalPort()).withLifetime(Lifetime.OTHER_PROCESS))
+                .registered()
+                .join();
+        CompletableFuture<AttendResponse> response = new CompletableFuture<>();
+        try (RequestStream<AttendRequest> stream = client.rpc()
+                .channel()
+                .open(
+                        InstancesGrpc.getAttendMethod(),
+                        new StreamListener<>() {
+                            @Override
+                            public void onMessage(AttendResponse message) {
+                                response.complete(message);
+                            }
+
+                            @Override
+                            public void onEnd(Optional<CallFailedException> failure) {
+                                failure.ifPresent(response::completeExceptionally);
+                            }
+                        },
+                        LeaderRequirement.NOT_REQUIRED)) {
+            stream.send(AttendRequest.newBuilder().setLease(stored("a").lease()).build());
+            stream.request(1);
+            response.join();
+        }
+        awaitMarkOfWitness();
+        assertThat(stored("a").version()).isEqualTo(1);
+    }
+
+    @Test
+    void an_application_caches_its_services_without_being_told_to() throws Exception {
+        startCluster(1);
+        startApplication("a");
+        Await.until(() -> Iterables.any(
+                com.google.common.io.Files.fileTraverser()
+                        .breadthFirst(folder.resolve("default-cache").toFile()),
+                file -> file.getName().equals("orders.services")));
     }
 }

@@ -4,6 +4,8 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import java.io.IOException;
@@ -11,11 +13,12 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
 
-/** The client's end of a connection. */
+/** Observes whether and how a client's connection ends. */
 public final class DisconnectDetector extends ChannelDuplexHandler {
     private final Optional<InetSocketAddress> address;
-    private boolean isClosedHere;
-    private boolean hasFailed;
+    private final ChannelFutureListener onWritten = this::onWritten;
+    private volatile boolean isClosedHere;
+    private volatile boolean hasFailed;
     private volatile State state = State.NOT_CLOSED;
 
     /** Whether and how the client's side has ended the connection. */
@@ -45,6 +48,10 @@ public final class DisconnectDetector extends ChannelDuplexHandler {
         return address;
     }
 
+    public boolean isOpen() {
+        return state == State.NOT_CLOSED && !isClosedHere && !hasFailed;
+    }
+
     public State state() {
         return state;
     }
@@ -57,10 +64,14 @@ public final class DisconnectDetector extends ChannelDuplexHandler {
 
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-        // Netty closes a connection by itself if a write fails.
-        detach(ctx.write(message, promise.unvoid())
-                .addListener(written ->
-                        hasFailed |= !written.isSuccess() && !(written.cause() instanceof ClosedChannelException)));
+        detach(ctx.write(message, promise.unvoid()).addListener(onWritten));
+    }
+
+    /** Netty closes a connection by itself if a write fails. */
+    private void onWritten(ChannelFuture write) {
+        if (!write.isSuccess() && !(write.cause() instanceof ClosedChannelException)) {
+            hasFailed = true;
+        }
     }
 
     @Override

@@ -28,7 +28,7 @@ public final class JavaProcess implements AutoCloseable {
         return start(main, log, Map.of(), arguments);
     }
 
-    static JavaProcess start(Class<?> main, Path log, Map<String, String> environment, String... arguments) {
+    public static JavaProcess start(Class<?> main, Path log, Map<String, String> environment, String... arguments) {
         List<String> command = TestJvm.command(main.getName(), "-Xmx256m");
         command.addAll(List.of(arguments));
         try {

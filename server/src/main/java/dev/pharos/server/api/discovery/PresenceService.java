@@ -113,7 +113,7 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
     }
 
     private synchronized void onBroken(Attendance stream) {
-        if (streams.remove(stream.lease, stream) && isAbandoned(stream.lease)) {
+        if (streams.remove(stream.lease, stream) && !stream.isCancelledByClient() && isAbandoned(stream.lease)) {
             Map<Long, Absence> own =
                     absences.computeIfAbsent(principals.payerFor(stream.tenant), payer -> new LinkedHashMap<>());
             own.remove(stream.lease);
@@ -205,6 +205,7 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
         private final Optional<DisconnectDetector> client;
         private volatile long lease;
         private volatile boolean isDirect;
+        private volatile boolean isProxied;
 
         @GuardedBy("this")
         private boolean isEnded;
@@ -218,6 +219,11 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
             this.client = client;
             call.setOnCloseHandler(() -> remove(this));
             call.setOnCancelHandler(() -> onBroken(this));
+        }
+
+        /** A client that changes its member cancels the stream. A proxy does the same for a client that has crashed. */
+        boolean isCancelledByClient() {
+            return !isProxied && client.filter(DisconnectDetector::isOpen).isPresent();
         }
 
         /** A living client cancels its streams before it closes a connection. */
@@ -234,6 +240,7 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
         @Override
         public synchronized void onNext(AttendRequest request) {
             isDirect = request.getDirect();
+            isProxied = requests > 0 && !isDirect;
             if (++requests > 2 || request.getLease() == 0 || (lease != 0 && lease != request.getLease())) {
                 end(Status.INVALID_ARGUMENT.withDescription("a stream has one or two requests, for the same lease"));
             } else if (!isEnded) {
