@@ -187,7 +187,10 @@ final class ApplicationStore {
                 || rolesByUser.values().stream().anyMatch(granted -> granted.contains(name))) {
             throw new IllegalStateException("a user or a role named " + name
                     + " exists, but is not an application; choose another name, or delete it with"
-                    + " etcdctl user delete or etcdctl role delete");
+                    + " etcdctl user delete or etcdctl role delete. If it is an application that has lost"
+                    + " its own prefix, run:"
+                    + " etcdctl role grant-permission " + name + " readwrite " + new ApplicationKeys(name).prefix()
+                    + " --prefix");
         }
 
         steps.add(new Step(name, "create the application", () -> {
