@@ -2,6 +2,7 @@ package dev.pharos.haproxy.runtime;
 
 import static dev.pharos.wire.internal.DetachedFutures.repeat;
 
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.haproxy.config.BackendSection;
@@ -319,8 +320,7 @@ public final class RunningHaproxy implements SyncTarget {
                     .collect(Collectors.groupingBy(ServerState::backend));
             List<RuntimeCommand> commands = HaproxyConfig.of(wanted).backends().stream()
                     .filter(BackendSection::isPlain)
-                    .flatMap(backend -> unwanted(backend, active.getOrDefault(backend.name(), List.of())))
-                    .map(state -> ServerCommands.maintenance(state.server()))
+                    .flatMap(backend -> withdrawals(backend, active.getOrDefault(backend.name(), List.of())))
                     .toList();
             return !worker.ask(commands).isEmpty();
         } catch (IOException leftToTheReload) {
@@ -328,13 +328,27 @@ public final class RunningHaproxy implements SyncTarget {
         }
     }
 
-    /** A removed server stays active if all its successors still wait for the reload. */
-    private static Stream<ServerState> unwanted(BackendSection wanted, List<ServerState> active) {
-        Map<String, Boolean> isDisabled = new HashMap<>();
-        wanted.servers().forEach(server -> isDisabled.put(server.name(), server.isDisabled()));
-        boolean hasSuccessor = active.stream().anyMatch(state -> !isDisabled.getOrDefault(state.name(), true));
-        return active.stream()
-                .filter(state -> isDisabled.getOrDefault(state.name(), hasSuccessor && !wanted.makes(state.name())));
+    /** A server that leaves in an orderly way keeps its requests if all its successors still wait for the reload. */
+    private static Stream<RuntimeCommand> withdrawals(BackendSection wanted, List<ServerState> active) {
+        Map<String, ServerLine> lines = new HashMap<>();
+        wanted.servers().forEach(server -> lines.put(server.name(), server));
+        Set<String> serving = Maps.filterValues(
+                        lines, line -> !line.isDisabled() && !line.weight().equals("0"))
+                .keySet();
+        boolean mayLeave = serving.isEmpty()
+                || active.stream()
+                        .anyMatch(state -> serving.contains(state.name())
+                                && !state.isDown()
+                                && !state.weight().equals("0"));
+        return active.stream().filter(state -> !serving.contains(state.name())).flatMap(state -> {
+            ServerLine line = lines.get(state.name());
+            if (line == null ? mayLeave && !wanted.makes(state.name()) : line.isDisabled()) {
+                return Stream.of(ServerCommands.maintenance(state.server()));
+            }
+            return line != null && mayLeave && !state.weight().equals("0")
+                    ? Stream.of(ServerCommands.drain(state.server()))
+                    : Stream.empty();
+        });
     }
 
     @Override

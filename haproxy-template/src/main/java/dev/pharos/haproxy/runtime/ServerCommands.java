@@ -27,6 +27,10 @@ final class ServerCommands {
         return new RuntimeCommand("set server " + server + " state maint", ExpectedResponse.EMPTY);
     }
 
+    static RuntimeCommand drain(String server) {
+        return new RuntimeCommand("set server " + server + " weight 0", ExpectedResponse.EMPTY);
+    }
+
     static RuntimeCommand delete(String server) {
         return new RuntimeCommand("del server " + server, ExpectedResponse.DELETED);
     }

@@ -30,7 +30,8 @@ public interface SyncTarget extends AutoCloseable {
     default void close() {}
 
     /**
-     * Disables the running servers that the wanted configuration disables or removes. Returns whether there were any.
+     * Takes the requests from the running servers that the wanted configuration drains, disables or removes. Returns
+     * whether there were any.
      */
     default boolean disableServers(String wanted) {
         return false;

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Updates a target, such as HAProxy, from the registry. Each round renders, validates and writes the files, and then
@@ -87,7 +88,8 @@ public final class Synchronizer {
     /** The keys that couldn't be decoded in the last round. The registry sends no update for them. */
     private Set<ParsedKey> malformedKeys = Set.of();
 
-    private Set<String> sharedAddresses = Set.of();
+    /** Null before the first round. */
+    private @Nullable Set<String> sharedAddresses;
 
     /** The result of a round. */
     public enum RoundResult {
@@ -198,7 +200,7 @@ public final class Synchronizer {
                 .map(ServiceInstance::address)
                 .filter(address -> !seen.add(address))
                 .collect(Collectors.toSet());
-        if (!running.isEmpty() && !sharedAddresses.containsAll(shared)) {
+        if (sharedAddresses != null && !sharedAddresses.containsAll(shared)) {
             pipeline.rateLimiter().postpone(System.nanoTime(), CRASH_DETECTION);
         }
         sharedAddresses = shared;

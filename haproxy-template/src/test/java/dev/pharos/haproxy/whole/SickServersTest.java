@@ -8,6 +8,7 @@ import dev.pharos.client.kv.Delete;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
+import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.Presence;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.haproxy.TestSnapshots;
@@ -123,5 +124,13 @@ final class SickServersTest {
 
         process.awaitLog("Server deleted");
         assertThat(process.visit("orders")).isEqualTo(unavailable);
+    }
+
+    @Test
+    void a_drain_does_not_wait_for_a_postponed_reload() throws InterruptedException {
+        int port = servers.get(0).port();
+        put(TestSnapshots.instance("needs-a-reload", "x", port));
+        put(TestSnapshots.instance("orders", "a", port).withStatus(InstanceStatus.DRAINING));
+        process.awaitServers("orders", Set.of("b", "c"));
     }
 }
