@@ -1,7 +1,11 @@
 package dev.pharos.server.api.discovery;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Multiset;
 import com.google.common.collect.Streams;
+import com.google.common.net.InetAddresses;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.MalformedValueException;
@@ -27,7 +31,6 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 
 /** Writes a {@link Presence} into the instance records of leases, in one bounded transaction after another. */
@@ -40,12 +43,15 @@ final class InstanceMarker {
     /** Clients register at most 1,000 instances with one lease. */
     private static final int MAX_RECORDS_PER_LEASE = 1000;
 
-    private static final int MAX_PROBES = 32;
+    private static final int MAX_PROBES = 64;
+    private static final int MAX_PROBES_PER_TENANT = 16;
 
     private final KvOperations kv;
     private final FairExecutor readers;
     private final int maxRecords;
-    private final Semaphore probes = new Semaphore(MAX_PROBES);
+
+    @GuardedBy("this")
+    private final Multiset<Tenant> probes = HashMultiset.create();
 
     private record Mark(Bytes key, long lease, Presence presence) {}
 
@@ -70,27 +76,44 @@ final class InstanceMarker {
      * @param client the address from which the client had connected, so that it cannot direct the member elsewhere
      */
     CompletableFuture<Boolean> refusesConnection(Tenant tenant, long lease, InetAddress client) {
-        if (!probes.tryAcquire()) {
+        if (!tryStartProbe(tenant)) {
             return CompletableFuture.completedFuture(false);
         }
         return CompletableFuture.completedFuture(lease)
-                .thenApplyAsync(this::firstPortOf, readers.of(tenant))
                 .thenApplyAsync(
-                        port -> port.map(number -> Reachability.of(client.getHostAddress(), number)),
+                        id -> firstInstanceOf(id).filter(instance -> listensAt(instance, client)), readers.of(tenant))
+                .thenApplyAsync(
+                        found -> found.map(instance -> Reachability.of(instance.host(), instance.port())),
                         InstanceMarker::runOnNewThread)
                 .handle((result, failure) -> {
-                    probes.release();
+                    endProbe(tenant);
                     return Optional.of(Reachability.REFUSES).equals(result);
                 });
     }
 
-    private Optional<Integer> firstPortOf(long lease) {
+    private synchronized boolean tryStartProbe(Tenant tenant) {
+        return probes.size() < MAX_PROBES && probes.count(tenant) < MAX_PROBES_PER_TENANT && probes.add(tenant);
+    }
+
+    private synchronized void endProbe(Tenant tenant) {
+        probes.remove(tenant);
+    }
+
+    /** A refusal at any other address of the client would say nothing about the instance. */
+    private static boolean listensAt(ServiceInstance instance, InetAddress client) {
+        if (!InetAddresses.isInetAddress(instance.host())) {
+            return false;
+        }
+        InetAddress host = InetAddresses.forString(instance.host());
+        return host.equals(client) || (host.isLoopbackAddress() && client.isLoopbackAddress());
+    }
+
+    private Optional<ServiceInstance> firstInstanceOf(long lease) {
         return Streams.stream(marksOf(lease, Presence.SUSPECT))
                 .limit(1)
                 .flatMap(mark -> kv.view().range(RangeQuery.of(KeyRange.single(mark.key()))).kvs().stream())
                 .map(stored -> decode(stored.value()))
                 .filter(instance -> !instance.ports().isEmpty())
-                .map(ServiceInstance::port)
                 .findFirst();
     }
 
