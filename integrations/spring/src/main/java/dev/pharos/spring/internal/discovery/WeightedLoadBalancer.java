@@ -114,14 +114,12 @@ final class WeightedLoadBalancer
         if (position < foreign.size()) {
             return foreign.get(position);
         }
-        // Spring Cloud does not see the suspects, which are a last resort. Its filters might have excluded them.
-        boolean isUnfiltered = ids.size() == view.snapshot().available().size();
+
         return call.orElseGet(() -> BalancedCall.of("", false))
                 .choose(
                         balancer,
                         LoadBalancingStrategy.minLoaded(),
-                        instance -> ids.contains(instance.id())
-                                || (isUnfiltered && Presence.of(instance) == Presence.AVOIDED))
+                        instance -> ids.contains(instance.id()) || isLastResortFor(ids, instance))
                 .<ServiceInstance>map(attempt -> call.isPresent()
                         ? new PharosServiceInstance(attempt.start(), true)
                         : new PharosServiceInstance(attempt.instance()))
@@ -185,5 +183,14 @@ final class WeightedLoadBalancer
         }
         HttpStatusCode status = response instanceof ResponseData data ? data.getHttpStatus() : null;
         return status == null ? Result.SUCCESS : Result.ofHttpStatus(status.value());
+    }
+
+    /** Spring Cloud's filters do not see an avoided suspect. They would accept it if they have accepted its like. */
+    private boolean isLastResortFor(Set<String> accepted, dev.pharos.formats.registry.ServiceInstance suspect) {
+        return Presence.of(suspect) == Presence.AVOIDED
+                && accepted.stream()
+                        .flatMap(id -> view.snapshot().find(id).stream())
+                        .anyMatch(other ->
+                                Presence.AVOIDED.applyTo(other).attributes().equals(suspect.attributes()));
     }
 }
