@@ -1,6 +1,7 @@
 package dev.pharos.shedlock;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.recipes.WriteConflictException;
@@ -95,22 +96,15 @@ public final class PharosLockProvider implements ExtensibleLockProvider {
         protected void doUnlock() {
             Instant end = lockConfiguration.getLockAtLeastUntil();
             Optional<String> unlocked = end.isAfter(ClockProvider.now()) ? heldUntil(end) : Optional.empty();
-            // The lock of a job that was interrupted is released, too.
-            boolean wasInterrupted = Thread.interrupted();
-            try {
-                write(current -> isOwn(current) ? unlocked : current);
-            } finally {
-                if (wasInterrupted) {
-                    Thread.currentThread().interrupt();
-                }
-            }
+            write(current -> isOwn(current) ? unlocked : current);
         }
 
         /** Changes the key atomically. Returns this lock if the key then says that it is held. */
         Optional<SimpleLock> write(UnaryOperator<Optional<String>> change) {
             try {
-                Optional<String> value =
-                        DistributedAtomicValue.ofString(client, key).compute(change);
+                // An interrupt would not stop the write, and so would leave the lock without a holder.
+                Optional<String> value = Futures.awaitUninterruptibly(
+                        DistributedAtomicValue.ofString(client, key).computeAsync(change));
                 return value.equals(held()) ? Optional.of(this) : Optional.empty();
             } catch (CallFailedException | WriteConflictException failure) {
                 throw new LockException("cannot update the lock " + key + ": " + failure.getMessage(), failure);

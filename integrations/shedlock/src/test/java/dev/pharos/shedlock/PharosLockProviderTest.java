@@ -163,4 +163,12 @@ final class PharosLockProviderTest {
         client.close();
         assertThatThrownBy(this::lock).isInstanceOf(LockException.class).hasMessageContaining(KEY);
     }
+
+    @Test
+    void an_interrupted_attempt_does_not_abandon_the_lock() {
+        Thread.currentThread().interrupt();
+        lock().orElseThrow().unlock();
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(client.kv().get(KEY)).isEmpty();
+    }
 }
