@@ -45,4 +45,12 @@ public interface ClientMetrics {
 
     /** Changes a counter or gauge by this amount, which can be negative for a gauge. */
     void add(ClientMeter meter, int amount);
+
+    /**
+     * Reports a value of a recipe.
+     *
+     * @param name the full name of the recipe. An application may use any number of names, so limit those that become
+     *     tags
+     */
+    default void record(RecipeMeter meter, String name, long value) {}
 }
