@@ -1,6 +1,8 @@
 package dev.pharos.client;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.client.internal.Attachments;
+import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.Namespace;
@@ -61,6 +63,8 @@ public final class Client implements AutoCloseable {
     private final LeaseRenewalService renewalService;
     private final Leases leases;
     private final WatchClient watchClient;
+    private final BackgroundTasks background;
+    private final Attachments attachments = new Attachments();
 
     Client(
             ClusterChannel channel,
@@ -77,7 +81,8 @@ public final class Client implements AutoCloseable {
         this.rpc = new RpcClient(channel, renewalService);
         this.kv = new Kv(new AsyncKv(rpc.kv(), namespace, timeout, dispatcher));
         this.leases = new Leases(new AsyncLeases(rpc.leases(), namespace, timeout, dispatcher));
-        this.watchClient = new WatchClient(channel, kv.async(), namespace, dispatcher);
+        this.background = new BackgroundTasks(dispatcher);
+        this.watchClient = new WatchClient(channel, kv.async(), namespace, dispatcher, background);
     }
 
     /** Creates a client with the default options. An argument may list several endpoints, as in {@code a:1,b:2}. */
@@ -174,7 +179,7 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Returns whether the active member is known to support the Pharos extensions of etcd's API.
+     * Returns whether the recipes may use the Pharos extensions of etcd's API at the active member.
      *
      * @hidden
      */
@@ -263,6 +268,34 @@ public final class Client implements AutoCloseable {
     }
 
     /**
+     * Describes the background work of this client and its recipes that is failing, such as a watch without permission.
+     * Such work is retried until it is closed. This method sends no request.
+     */
+    public List<String> problems() {
+        return background.problems();
+    }
+
+    /**
+     * Returns the policy for background work.
+     *
+     * @hidden
+     */
+    @Internal
+    public BackgroundTasks background() {
+        return background;
+    }
+
+    /**
+     * Returns the state that the recipes keep for this client.
+     *
+     * @hidden
+     */
+    @Internal
+    public Attachments attachments() {
+        return attachments;
+    }
+
+    /**
      * Returns the low-level client for etcd's gRPC API. It takes and returns protobuf messages and ignores the
      * namespace.
      */
@@ -278,6 +311,7 @@ public final class Client implements AutoCloseable {
      */
     @Override
     public void close() {
+        attachments.close();
         watchClient.close();
         renewalService.close();
         channel.close();

@@ -234,8 +234,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Sets the executor that runs listeners and completes futures. It must not reject tasks. By default the client uses
-     * its own threads.
+     * Sets the executor that runs listeners and completes futures. By default, and for tasks that the executor rejects,
+     * the client uses its own threads.
      */
     public ClientBuilder callbackExecutor(Executor executor) {
         callbackExecutor = Optional.of(executor);

@@ -49,7 +49,10 @@ final class MultiplexingTest {
 
     private Client connect(ClientBuilder builder) {
         Client client = builder.endpoints(List.of(proxy.endpoint())).build();
-        Await.until("the stream is open", () -> client.kv().get("none").isEmpty() && client.supportsExtensions());
+        Await.until(
+                "the stream is open",
+                () -> client.kv().get("none").isEmpty()
+                        && client.rpc().channel().isMultiplexing());
         return client;
     }
 
@@ -65,7 +68,9 @@ final class MultiplexingTest {
             assertThatThrownBy(put::join).hasCauseInstanceOf(CallOutcomeUnknownException.class);
             assertThat(client.kv().get("once").orElseThrow().version()).isEqualTo(1);
             Await.until(
-                    "another stream is open", () -> client.kv().get("none").isEmpty() && client.supportsExtensions());
+                    "another stream is open",
+                    () -> client.kv().get("none").isEmpty()
+                            && client.rpc().channel().isMultiplexing());
         }
     }
 
@@ -100,7 +105,8 @@ final class MultiplexingTest {
             assertThatThrownBy(() -> limited.kv().commit(read))
                     .isInstanceOf(CallOutcomeUnknownException.class)
                     .hasMessageContaining("100000");
-            assertThat(limited.kv().get("none").isEmpty() && limited.supportsExtensions())
+            assertThat(limited.kv().get("none").isEmpty()
+                            && limited.rpc().channel().isMultiplexing())
                     .isTrue();
         }
     }
@@ -156,7 +162,7 @@ final class MultiplexingTest {
             for (int call = 0; call < 20; call++) {
                 client.kv().get("none");
             }
-            assertThat(client.supportsExtensions()).isFalse();
+            assertThat(client.rpc().channel().isMultiplexing()).isFalse();
         }
     }
 
@@ -175,7 +181,8 @@ final class MultiplexingTest {
                 }
                 return count;
             });
-            Await.until(() -> client.kv().get("counted").isPresent() && client.supportsExtensions());
+            Await.until(() -> client.kv().get("counted").isPresent()
+                    && client.rpc().channel().isMultiplexing());
             cluster.member(0).stop();
             cluster.member(0).start();
             isRestarted.set(true);

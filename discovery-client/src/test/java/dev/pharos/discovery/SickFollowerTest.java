@@ -95,7 +95,8 @@ final class SickFollowerTest {
                 .endpoints(List.of(cluster.endpoints()[follower], wayToLeader.endpoint()))
                 .failbackInterval(NEVER)
                 .build());
-        Await.until(() -> client.kv().withTimeout(Await.TIMEOUT).get("none").isEmpty() && client.supportsExtensions());
+        Await.until(() -> client.kv().withTimeout(Await.TIMEOUT).get("none").isEmpty()
+                && client.rpc().channel().isMultiplexing());
         return client;
     }
 

@@ -59,7 +59,6 @@ final class OlderMemberTest {
         LocalCluster cluster = resources.push(LocalCluster.start(folder, "--unsafe-no-fsync"));
         Client ofOlder = resources.push(Client.connect(startOlderMember(cluster.endpoint())));
         Client ofNewer = resources.push(Client.connect(cluster.endpoint()));
-        Await.until("the stream is open", () -> ofOlder.kv().get("none").isEmpty() && ofOlder.supportsExtensions());
 
         LockHandle first = lockOf(ofOlder).acquire(Await.TIMEOUT);
         CompletableFuture<LockHandle> second = lockOf(ofNewer).acquireAsync();
@@ -71,9 +70,9 @@ final class OlderMemberTest {
         assertThat(DistributedAtomicLong.of(ofNewer, "n").add(3)).isEqualTo(5);
         assertThat(DistributedAtomicLong.of(ofOlder, "n").add(4)).isEqualTo(9);
         assertThat(unknownMethods)
-                .contains(
-                        TurnsGrpc.getReleaseMethod().getFullMethodName(),
-                        CountersGrpc.getAddMethod().getFullMethodName());
+                .contains(TurnsGrpc.getReleaseMethod().getFullMethodName())
+                .as("the client learns once what the member lacks")
+                .doesNotContain(CountersGrpc.getAddMethod().getFullMethodName());
     }
 
     private DistributedLock lockOf(Client client) {

@@ -59,6 +59,7 @@ final class SourceFeed implements WatchListener, AutoCloseable {
                 WatchOptions.prefix(prefix)
                         .fromRevision(afterRevision + 1)
                         .failOnCompaction()
+                        .failOnRejection()
                         .withMaxRevisionBytes(MAX_BYTES),
                 this);
         watcher.whenCreated(() -> items.add(new Opened()));

@@ -2,20 +2,46 @@ package dev.pharos.client.internal;
 
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs listeners and completes futures on the callback executor, so that user code may block without stopping network
  * I/O. Thread-safe.
  */
 public final class CallbackDispatcher {
+    private static final System.Logger LOG = System.getLogger(CallbackDispatcher.class.getName());
+
     private final Executor executor;
 
+    @GuardedBy("this")
+    private @Nullable Executor fallback;
+
     public CallbackDispatcher(Executor executor) {
-        this.executor = executor;
+        this.executor = task -> {
+            try {
+                executor.execute(task);
+            } catch (RejectedExecutionException rejection) {
+                fallback(rejection).execute(task);
+            }
+        };
+    }
+
+    /** A dropped task could be the one that reports the loss of a lock. */
+    private synchronized Executor fallback(RejectedExecutionException rejection) {
+        if (fallback == null) {
+            fallback = CallbackThreadPool.create();
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the callback executor rejected a task; such tasks run on the client's own threads",
+                    rejection);
+        }
+        return fallback;
     }
 
     /**
@@ -47,7 +73,6 @@ public final class CallbackDispatcher {
      * unbounded; callers limit what they submit.
      */
     private static final class SerialExecutor implements Executor {
-        private static final System.Logger LOG = System.getLogger(SerialExecutor.class.getName());
 
         private final Executor threads;
         private final Queue<Runnable> tasks = new ArrayDeque<>();

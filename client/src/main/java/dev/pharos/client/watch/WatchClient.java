@@ -1,5 +1,6 @@
 package dev.pharos.client.watch;
 
+import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.internal.channel.ClusterChannel;
@@ -28,11 +29,18 @@ public final class WatchClient implements AutoCloseable {
     final RangeSnapshotReader reader;
     final Namespace namespace;
     final CallbackDispatcher dispatcher;
+    final BackgroundTasks background;
     private final ClientMetrics metrics;
     private final Set<WatchSession> sessions = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
-    public WatchClient(ClusterChannel channel, AsyncKv kv, Namespace namespace, CallbackDispatcher dispatcher) {
+    public WatchClient(
+            ClusterChannel channel,
+            AsyncKv kv,
+            Namespace namespace,
+            CallbackDispatcher dispatcher,
+            BackgroundTasks background) {
+        this.background = background;
         this.stream = new ResumingWatchStream(channel, channel.mayUseExtensions());
         this.reader = new RangeSnapshotReader(kv, new KvRpc(channel), namespace);
         this.namespace = namespace;
@@ -97,7 +105,7 @@ public final class WatchClient implements AutoCloseable {
     public enum WatchStartPolicy {
         /** Fails after one call timeout. */
         ONE_CALL,
-        /** Retries until it is closed or rejected. */
+        /** Retries until it is closed. */
         ENDLESS
     }
 }

@@ -23,8 +23,8 @@ public interface WatchListener {
     default void onResumed() {}
 
     /**
-     * Called when the watch has ended because the servers rejected it or the client was closed. This method is not
-     * called after {@link Watcher#close}.
+     * Called when the watch has ended because the client was closed, or as {@link WatchOptions#failOnCompaction} or
+     * {@link WatchOptions#failOnRejection} requests. This method is not called after {@link Watcher#close}.
      */
     default void onEnd(CallFailedException reason) {}
 }

@@ -19,7 +19,8 @@ public record WatchOptions(KeyRange keys, long startRevision, Set<Option> option
         PREVIOUS_VALUES,
         ONLY_PUTS,
         ONLY_DELETES,
-        FAIL_ON_COMPACTION
+        FAIL_ON_COMPACTION,
+        FAIL_ON_REJECTION
     }
 
     public WatchOptions {
@@ -104,6 +105,15 @@ public record WatchOptions(KeyRange keys, long startRevision, Set<Option> option
      */
     public WatchOptions failOnCompaction() {
         return with(Option.FAIL_ON_COMPACTION);
+    }
+
+    /**
+     * Ends the watch if the servers reject it, for example because a permission is missing. By default, the watch is
+     * retried until it is closed. Use this option if a caller is waiting for an event, and should get the error
+     * instead.
+     */
+    public WatchOptions failOnRejection() {
+        return with(Option.FAIL_ON_REJECTION);
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.pharos.client.watch;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.watch.SelectiveListener;
 import dev.pharos.client.internal.watch.StreamWatch;
@@ -28,6 +29,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
@@ -62,7 +64,6 @@ import org.jspecify.annotations.Nullable;
 final class WatchSession {
     private static final long RETRY_MILLIS = 100;
     private static final int JITTER_MILLIS = 100;
-    private static final long QUOTA_RETRY_MILLIS = 2000;
 
     /** The first revision, at which a store is empty. */
     private static final long FIRST_REVISION = 1;
@@ -73,6 +74,7 @@ final class WatchSession {
     private final WatchStartPolicy startPolicy;
     private final Executor executor;
     private final KnownKeys known;
+    private final BackgroundTasks.Task task;
     private final Queue<PendingCatchUp> catchUps = new ConcurrentLinkedQueue<>();
     private final CatchUpBuffer buffer = new CatchUpBuffer();
     private final CompletableFuture<Long> ready = new CompletableFuture<>();
@@ -83,8 +85,6 @@ final class WatchSession {
 
     /** The generation of the stream on which the watch was last created. */
     private int streamGeneration;
-
-    private boolean isOverQuota;
 
     /** The open watch, or the last one. */
     private volatile BufferedWatch watch = new BufferedWatch(ClusterEpoch.UNKNOWN);
@@ -102,6 +102,7 @@ final class WatchSession {
         this.listener = listener;
         this.client = client;
         this.startPolicy = startPolicy;
+        this.task = client.background.newTask(() -> "the watch on " + options.keys());
         this.executor = client.dispatcher.serialExecutor();
         this.known = new KnownKeys(!options.has(Option.FAIL_ON_COMPACTION) && !(listener instanceof SelectiveListener));
     }
@@ -183,6 +184,7 @@ final class WatchSession {
 
     /** Watches from a state that the listener knows, or will know at the end of this step. */
     private void openWatch(GetResult state) {
+        task.succeeded();
         known.replace(state);
         deliveredRevision = state.revision();
         openWatch(ClusterEpoch.UNKNOWN);
@@ -238,7 +240,7 @@ final class WatchSession {
         }
         boolean isResumed = !created.complete(true) && generation != streamGeneration;
         streamGeneration = generation;
-        isOverQuota = false;
+        task.succeeded();
         if (isResumed) {
             listener.onResumed();
         }
@@ -246,6 +248,10 @@ final class WatchSession {
 
     void whenCreated(Runnable action) {
         detach(created.thenRun(action));
+    }
+
+    Optional<CallFailedException> rejection() {
+        return task.rejection();
     }
 
     OptionalLong confirmedAt() {
@@ -283,6 +289,9 @@ final class WatchSession {
         BufferedWatch suspectWatch = watch;
         long previous = deliveredRevision;
         Consumer<GetResult> decide = current -> {
+            if (!suspectWatch.isClosed) {
+                task.succeeded();
+            }
             if (current.revision() < previous && !suspectWatch.isClosed) {
                 suspectWatch.close();
                 onEventsLost(CallFailedException.of(EtcdError.FUTURE_REVISION.toStatus(), Outcome.NOT_APPLIED));
@@ -406,38 +415,32 @@ final class WatchSession {
 
     /** An established watch retries, because after a reconnect its previous instance may still occupy the quota. */
     private void onQuotaExceeded(CallFailedException failure) {
-        if (!isOverQuota) {
-            isOverQuota = true;
-            System.getLogger(WatchSession.class.getName())
-                    .log(
-                            System.Logger.Level.WARNING,
-                            "the server rejected the watch on {0}: {1}",
-                            options.keys(),
-                            failure.description());
-        }
         if (startPolicy == WatchStartPolicy.ONE_CALL && !created.isDone()) {
             end(failure);
         } else {
-            executeAfter(QUOTA_RETRY_MILLIS, this::openWatch);
+            retryAfter(failure, this::openWatch);
         }
     }
 
     private void retry(CallFailedException failure, Runnable step) {
-        boolean mayRetry = startPolicy == WatchStartPolicy.ENDLESS || ready.isDone();
-        // If a page was compacted while reading, start again at the current revision.
-        boolean isRetryable = failure.isTransient() || failure.is(EtcdError.COMPACTED);
-        if (!mayRetry || !isRetryable) {
+        if (failure.isClientClosed() || (startPolicy == WatchStartPolicy.ONE_CALL && !ready.isDone())) {
+            end(failure);
+        } else if (failure.is(EtcdError.COMPACTED)) {
+            // A page was compacted while reading, so the read starts again at the current revision.
+            retryLater(step);
+        } else if (!failure.isTransient() && options.has(Option.FAIL_ON_REJECTION)) {
             end(failure);
         } else {
-            retryLater(step);
+            retryAfter(failure, step);
         }
     }
 
-    private void retryLater(Runnable step) {
-        executeAfter(RETRY_MILLIS + ThreadLocalRandom.current().nextInt(JITTER_MILLIS), step);
+    private void retryAfter(CallFailedException failure, Runnable step) {
+        detach(task.retryAfter(failure).thenRun(() -> execute(step)));
     }
 
-    private void executeAfter(long delayMillis, Runnable step) {
+    private void retryLater(Runnable step) {
+        long delayMillis = RETRY_MILLIS + ThreadLocalRandom.current().nextInt(JITTER_MILLIS);
         CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, this::execute)
                 .execute(step);
     }
@@ -454,6 +457,7 @@ final class WatchSession {
     private void finish(Throwable reason) {
         isEnded = true;
         client.remove(this);
+        task.close();
         watch.close();
         CompletableFuture<?> lastRead = pendingRead;
         if (lastRead != null) {

@@ -1,7 +1,9 @@
 package dev.pharos.client.watch;
 
 import dev.pharos.client.internal.CallbackDispatcher;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.Internal;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -61,6 +63,11 @@ public final class Watcher implements AutoCloseable {
     @Internal
     public void whenCreated(Runnable action) {
         session.whenCreated(action);
+    }
+
+    /** Returns the reason while the servers reject the watch. It continues without a gap when they accept it again. */
+    public Optional<CallFailedException> rejection() {
+        return session.rejection();
     }
 
     @Override

@@ -45,7 +45,7 @@ final class WatchAuthTokenTest {
             root.kv().withTimeout(Requests.TIMEOUT).put("a", "2");
             recordingListener.await(Map.of("a", "2")::equals);
             RecordingListener stranger = new RecordingListener();
-            user.watchAsync(WatchOptions.prefix("b"), stranger);
+            user.watchAsync(WatchOptions.prefix("b").failOnRejection(), stranger);
             assertThat(stranger.end().is(EtcdError.PERMISSION_DENIED)).isTrue();
         }
     }

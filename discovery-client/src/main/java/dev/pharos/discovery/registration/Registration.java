@@ -700,7 +700,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             // Callers in other sites cannot acknowledge.
             CompletableFuture<Void> isSafe =
                     isExported().thenCompose(isExported -> isExported ? CompletableFuture.allOf(delay, done) : done);
-            Watcher watcher = client.watchAsync(WatchOptions.prefix(ackPrefix).withInitialState(), this);
+            Watcher watcher = client.watchAsync(
+                    WatchOptions.prefix(ackPrefix).withInitialState().failOnRejection(), this);
             try (watcher) {
                 Futures.awaitCompletion(isSafe, options.drainTimeout());
             }

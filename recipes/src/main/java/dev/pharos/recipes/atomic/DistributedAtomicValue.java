@@ -55,7 +55,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The key contains only the value, so any client can read and write it. This class is thread-safe.
  */
 public final class DistributedAtomicValue<T> {
-    private static final System.Logger LOG = System.getLogger(DistributedAtomicValue.class.getName());
 
     private final OptimisticKey key;
     private final UpdateBatcher batcher = new UpdateBatcher();
@@ -193,23 +192,19 @@ public final class DistributedAtomicValue<T> {
 
     /**
      * Calls the listener with the current value and then with each later value, in order. A deletion is reported as an
-     * empty {@code Optional}. If the servers cancel the watch, a warning is logged and the calls stop.
+     * empty {@code Optional}.
      */
     public Subscription addListener(Consumer<Optional<VersionedValue<T>>> listener) {
-        return watch(
-                pair -> listener.accept(toValue(pair)),
-                reason -> LOG.log(
-                        System.Logger.Level.WARNING,
-                        "the servers cancelled the watch on " + key.key() + "; its listener receives no more changes",
-                        reason));
+        return watch(WatchOptions.key(key.key()), pair -> listener.accept(toValue(pair)), clientClosed -> {});
     }
 
     /**
      * Reports the current pair of the key and each later one.
      *
-     * @param onEnd called with the reason if the servers cancel the watch
+     * @param onEnd called with the reason if the watch ends
      */
-    private Subscription watch(Consumer<Optional<KeyValue>> listener, Consumer<CallFailedException> onEnd) {
+    private Subscription watch(
+            WatchOptions options, Consumer<Optional<KeyValue>> listener, Consumer<CallFailedException> onEnd) {
         WatchListener events = new WatchListener() {
             @Override
             public void onEvents(WatchBatch batch) {
@@ -226,7 +221,7 @@ public final class DistributedAtomicValue<T> {
                 onEnd.accept(reason);
             }
         };
-        return key.client().watchAsync(WatchOptions.key(key.key()).withInitialState(), events)::close;
+        return key.client().watchAsync(options.withInitialState(), events)::close;
     }
 
     private Optional<VersionedValue<T>> toValue(Optional<KeyValue> pair) {
@@ -257,6 +252,7 @@ public final class DistributedAtomicValue<T> {
             Predicate<Optional<VersionedValue<T>>> condition) {
         CompletableFuture<Optional<VersionedValue<T>>> result = new CompletableFuture<>();
         Subscription subscription = watch(
+                WatchOptions.key(key.key()).failOnRejection(),
                 pair -> {
                     try {
                         Optional<VersionedValue<T>> value = toValue(pair);

@@ -68,7 +68,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe. Reads take no lock.
  */
 public final class PrefixCache implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(PrefixCache.class.getName());
+
     private static final long MIN_CHECK_SECONDS = 5;
 
     /** The checks whether the cache is current take at most this fraction of the time. */
@@ -110,7 +110,6 @@ public final class PrefixCache implements AutoCloseable {
      */
     private volatile long currentAt;
 
-    private volatile Optional<CallFailedException> rejection = Optional.empty();
     private volatile boolean closed;
 
     @GuardedBy("this")
@@ -200,11 +199,6 @@ public final class PrefixCache implements AutoCloseable {
         @Override
         public void onEvents(WatchBatch batch) {
             apply(batch);
-        }
-
-        @Override
-        public void onEnd(CallFailedException reason) {
-            onRejected(reason);
         }
     }
 
@@ -359,23 +353,9 @@ public final class PrefixCache implements AutoCloseable {
         }
     }
 
-    /** A password or a permission can be corrected while the application runs, so a rejection isn't final. */
-    private void onRejected(CallFailedException reason) {
-        if (reason.isClientClosed()) {
-            return;
-        }
-        String message = String.valueOf(reason.getMessage());
-        if (!rejection().equals(Optional.of(message))) {
-            rejection = Optional.of(reason);
-            LOG.log(System.Logger.Level.WARNING, "cannot watch the prefix {0}, retrying: {1}", prefix, message);
-        }
-        CompletableFuture.delayedExecutor(MIN_CHECK_SECONDS, TimeUnit.SECONDS, callbacks)
-                .execute(this::reload);
-    }
-
     /** Returns the reason, such as a missing permission, if the servers currently reject the cache's requests. */
     public Optional<String> rejection() {
-        return rejection.map(Throwable::getMessage);
+        return watcher.rejection().map(Throwable::getMessage);
     }
 
     /** Opens a cache without waiting for its contents; see {@link #ready}. */
@@ -466,7 +446,7 @@ public final class PrefixCache implements AutoCloseable {
 
     /** Asynchronous variant of {@link #sync}. */
     public CompletableFuture<PrefixSnapshot> syncAsync() {
-        Optional<CallFailedException> rejected = rejection;
+        Optional<CallFailedException> rejected = watcher.rejection();
         if (rejected.isPresent()) {
             return CompletableFuture.failedFuture(rejected.get());
         }
@@ -528,7 +508,7 @@ public final class PrefixCache implements AutoCloseable {
         file.ifPresent(cacheFile -> cacheFile.schedule(this::toSave));
         listeners.forEach(listener -> callbacks.execute(() -> listener.accept(update)));
         if (isComplete) {
-            rejection = Optional.empty();
+
             setCurrentAt(openedAt);
             callbacks.execute(() -> ready.complete(update.after()));
         }

@@ -66,7 +66,7 @@ final class EarlyHandOverTest {
                 .credentials(new Credentials.UserPassword(application, TestApplications.passwordOf(application)))
                 .callTimeout(Await.TIMEOUT)
                 .build();
-        Await.until("the stream is open", () -> client.kv().get("none").isEmpty() && client.supportsExtensions());
+
         return Session.open(client, Duration.ofMinutes(10));
     }
 

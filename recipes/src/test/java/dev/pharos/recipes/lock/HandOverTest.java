@@ -45,10 +45,7 @@ final class HandOverTest implements ClientMetrics {
                         .build();
                 Session session = Session.open(client, Duration.ofMinutes(10))) {
             long holder = other.kv().put("lock/holder", "").revision();
-            Await.until("the stream is open", () -> {
-                client.kv().get("none");
-                return client.supportsExtensions();
-            });
+
             client.awaitTurn(new QueueMembership(Bytes.fromUtf8("lock"), List.of()), "lock/holder", holder)
                     .join();
             // Calls are counted after their futures are complete.

@@ -25,8 +25,8 @@ final class ManyWaitersTest {
     void waiters_that_fill_their_share_of_the_member_do_not_block_the_releases(@TempDir Path folder) throws Exception {
         try (ServerProcesses server = new ServerProcesses(folder, 1);
                 Client client = Client.connect(server.endpoints())) {
-            Await.until(
-                    () -> client.kv().withTimeout(Await.TIMEOUT).get("none").isEmpty() && client.supportsExtensions());
+            Await.until(() -> client.kv().withTimeout(Await.TIMEOUT).get("none").isEmpty()
+                    && client.rpc().channel().isMultiplexing());
             DistributedLock lock = DistributedLock.of(Session.open(client, Await.TIMEOUT), "lock");
             LockHandle holder = lock.acquire(Await.TIMEOUT);
             CountDownLatch served = new CountDownLatch(500);

@@ -108,7 +108,8 @@ final class QueueLostResponseTest extends OwnServerTestBase {
 
     @Test
     void a_claim_by_the_server_whose_response_was_lost_is_released() throws Exception {
-        Await.until(() -> faultyClient.kv().get("none").isEmpty() && faultyClient.supportsExtensions());
+        Await.until(() -> faultyClient.kv().get("none").isEmpty()
+                && faultyClient.rpc().channel().isMultiplexing());
         queue.add("a");
         CompletableFuture<Void> claim = awaitEvent("q/c/", WatchEvent::isPut);
         proxy.dropResponsesAfter("Queues/Claim");
@@ -122,7 +123,8 @@ final class QueueLostResponseTest extends OwnServerTestBase {
 
     @Test
     void a_poll_fails_in_an_outage_without_waiting_for_its_claim_to_be_cancelled() {
-        Await.until(() -> faultyClient.kv().get("none").isEmpty() && faultyClient.supportsExtensions());
+        Await.until(() -> faultyClient.kv().get("none").isEmpty()
+                && faultyClient.rpc().channel().isMultiplexing());
         queue.add("a");
         CompletableFuture<Void> claim = awaitEvent("q/c/", WatchEvent::isPut);
         proxy.dropResponsesAfter("Queues/Claim");

@@ -342,6 +342,7 @@ final class FollowedKeys {
                 WatchOptions options = WatchOptions.range(selection.keys())
                         .fromRevision(latest().revision() + 1)
                         .failOnCompaction()
+                        .failOnRejection()
                         .withMaxRevisionBytes(AgentMemoryPlan.MAX_KEY_READ_BYTES);
                 watcher = selection.client().watchAsync(options, new Changes());
             }

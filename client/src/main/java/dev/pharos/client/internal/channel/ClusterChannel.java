@@ -106,6 +106,7 @@ public final class ClusterChannel implements AutoCloseable {
     private final ConnectionFactory connectionFactory;
     private final ActiveEndpoint<GrpcConnection> activeEndpoint;
     private final AuthTokenCache authTokens;
+    private final ReadFloor readFloor = new ReadFloor();
     private final AtomicBoolean isSyncStarted = new AtomicBoolean();
 
     /** The channel that created this one for a single endpoint or another user, and that closes it. */
@@ -442,12 +443,22 @@ public final class ClusterChannel implements AutoCloseable {
         return options.isMultiplexing();
     }
 
-    /** Whether the active member is known to support the Pharos extensions of etcd's API. */
+    /** Whether the recipes may use the Pharos extensions at the active member. They must handle UNIMPLEMENTED. */
     public boolean supportsExtensions() {
-        return activeEndpoint
-                .active()
-                .filter(GrpcConnection::supportsExtensions)
-                .isPresent();
+        return mayUseExtensions()
+                && activeEndpoint
+                        .active()
+                        .map(GrpcConnection::supportsExtensions)
+                        .orElse(true);
+    }
+
+    /** Whether calls to the active member currently share a stream. */
+    public boolean isMultiplexing() {
+        return activeEndpoint.active().filter(GrpcConnection::isMultiplexing).isPresent();
+    }
+
+    public ReadFloor readFloor() {
+        return readFloor;
     }
 
     ActiveEndpoint<GrpcConnection> activeEndpoint() {
@@ -631,13 +642,24 @@ public final class ClusterChannel implements AutoCloseable {
                 List<String> secrets = given.secrets().get();
                 return given.user()
                         .get()
-                        .map(user -> logIn(user, inTryingOrder(secrets)))
+                        .map(user -> logIn(user, inTryingOrder(secrets))
+                                .exceptionallyCompose(failure ->
+                                        hasChanged(given, secrets) ? fetch() : CompletableFuture.failedFuture(failure)))
                         .orElseGet(() -> CompletableFuture.completedFuture(Optional.of(secrets.get(0))));
             } catch (IllegalArgumentException unreadable) {
                 // The file may be in the middle of being replaced, so watches and leases must try again.
                 return CompletableFuture.failedFuture(CallFailedException.of(
                         Status.UNAVAILABLE.withDescription(unreadable.getMessage()),
                         CallFailedException.Outcome.NOT_APPLIED));
+            }
+        }
+
+        /** Servers delay a failing login, and the calls that join it meanwhile may already expect a corrected file. */
+        private static boolean hasChanged(Login given, List<String> used) {
+            try {
+                return !given.secrets().get().equals(used);
+            } catch (IllegalArgumentException unreadable) {
+                return false;
             }
         }
 

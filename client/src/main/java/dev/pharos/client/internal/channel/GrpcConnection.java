@@ -9,6 +9,7 @@ import dev.pharos.client.model.EndpointFailures;
 import dev.pharos.client.model.EndpointFailures.Cause;
 import dev.pharos.client.model.ErrorHints;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
@@ -21,8 +22,10 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.lang.reflect.Method;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +59,10 @@ final class GrpcConnection implements MemberConnection {
         }
     };
 
+    private static final Set<Rpc> RECIPE_CALLS = Set.of(Rpc.AWAIT_TURN, Rpc.RELEASE, Rpc.ADD, Rpc.CLAIM);
+
     private final Endpoint endpoint;
+    private final AtomicBoolean lacksExtensions = new AtomicBoolean();
     private final ManagedChannel channel;
     private final long timeoutNanos;
 
@@ -107,8 +113,21 @@ final class GrpcConnection implements MemberConnection {
         return multiplexer;
     }
 
-    /** Whether the member has shown that it supports the Pharos extensions of etcd's API. */
-    synchronized boolean supportsExtensions() {
+    /** Support is assumed until the member has said otherwise, so the protocol never depends on timing. */
+    boolean supportsExtensions() {
+        return !lacksExtensions.get();
+    }
+
+    /**
+     * Remembers that the member lacks the calls for recipes, until the connection ends. It may have been upgraded then.
+     */
+    void onUnimplemented(Rpc rpc) {
+        if (RECIPE_CALLS.contains(rpc) && lacksExtensions.compareAndSet(false, true)) {
+            channel.notifyWhenStateChanged(ConnectivityState.READY, () -> lacksExtensions.set(false));
+        }
+    }
+
+    synchronized boolean isMultiplexing() {
         return multiplexer != null && multiplexer.acceptsCalls();
     }
 

@@ -165,6 +165,9 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         if (failed != latest || isStopped || result.isDone()) {
             return;
         }
+        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+            failed.target.connection().onUnimplemented(request.rpc());
+        }
         FailureKind kind = FailureKind.of(status, failed.mayHaveArrived(status));
         boolean needsNewToken = EtcdError.withMessage(status.getDescription())
                 .filter(EtcdError::requiresNewToken)

@@ -171,7 +171,7 @@ public final class RetryingCommitter {
                 }
                 CompletableFuture<Optional<Long>> result = new CompletableFuture<>();
                 Watcher watcher = client.watchAsync(
-                        WatchOptions.key(key).fromRevision(sinceRevision + 1),
+                        WatchOptions.key(key).fromRevision(sinceRevision + 1).failOnRejection(),
                         new TokenHistorySearch(value, latest.get().modRevision(), result));
                 whenDone(result, (revision, failure) -> watcher.close());
                 return result;

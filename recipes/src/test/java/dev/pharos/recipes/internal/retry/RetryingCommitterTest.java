@@ -111,7 +111,8 @@ final class RetryingCommitterTest {
 
     @Test
     void an_addition_whose_receipt_was_deleted_is_not_applied_again() {
-        Await.until(() -> client.kv().get("a").isEmpty() && client.supportsExtensions());
+        Await.until(
+                () -> client.kv().get("a").isEmpty() && client.rpc().channel().isMultiplexing());
         DistributedAtomicLong counter = DistributedAtomicLong.of(client, "a");
         counter.add(1);
         proxy.dropResponses();
