@@ -34,6 +34,16 @@ bool hasSharedGuard[N];
 bool isEvicted[N];
 byte newestHolder;
 
+/*
+ * The data of one pair of holders: contender 0 writes, and contender 1 reads. The only two revisions are false and true.
+ * A write is superseded if it is still in the network when a later one is acknowledged.
+ */
+bool isWritten;
+bool isSuperseded;
+bool mustSeeWrite;
+bool hasFloor;
+bool readFloor;
+
 #define NEXT(c) ((c + 1) % N)
 #define THIRD(c) ((c + 2) % N)
 #define IS_INSIDE(c) (state[c] == HOLDING && !isEvicted[c])
@@ -79,6 +89,20 @@ byte newestHolder;
 #define SETTLE(c) rejectsEntry[c] = true
 #endif
 
+/* Rule (ADR 52): a commit passes the fence, which makes the holder's unanswered commits ineffective. */
+#ifdef WITHOUT_FENCED_COMMIT
+#define SETTLE_COMMITS(c) isSuperseded = hasUnansweredWrite[c]
+#else
+#define SETTLE_COMMITS(c) hasUnansweredWrite[c] = false
+#endif
+
+/* Rule (ADR 52): a holder accepts a member's stale response only if it is not below a linearizable read of its own. */
+#ifdef WITHOUT_READ_FLOOR
+#define ACCEPTS_STALE true
+#else
+#define ACCEPTS_STALE (hasFloor && !readFloor)
+#endif
+
 active [N] proctype contender() {
     byte c = _pid;
 end:
@@ -93,12 +117,18 @@ end:
             assert(isEvicted[c] || !(IS_INSIDE(NEXT(c)) || IS_INSIDE(THIRD(c))));
             assert(isEvicted[c] || token[c] > newestHolder);
             state[c] = HOLDING;
+            mustSeeWrite = (c == 1 -> isWritten : mustSeeWrite);
             newestHolder = (token[c] > newestHolder -> token[c] : newestHolder)
         }
 
     /* It sends a guarded write that gets no response, or passes its guard to the application. */
     :: d_step { MAY_WRITE(c) -> hasUnansweredWrite[c] = true }
     :: d_step { state[c] == HOLDING -> hasSharedGuard[c] = true }
+
+    /* A write is acknowledged. The next holder reads linearizably, or from any member, however far behind. */
+    :: d_step { c == 0 && state[c] == HOLDING && key[c] == token[c] -> SETTLE_COMMITS(c); isWritten = true }
+    :: d_step { c == 1 && state[c] == HOLDING -> hasFloor = true; readFloor = isWritten }
+    :: d_step { c == 1 && state[c] == HOLDING && ACCEPTS_STALE -> assert(!mustSeeWrite) }
 
     /* It leaves the queue with a release or with an ordinary deletion, and learns that its key is gone. */
     :: d_step {
@@ -115,10 +145,10 @@ end:
             revision++; key[c] = revision
         }
 
-    /* A guarded write arrives. It must not be applied after a later holder has begun. */
+    /* A guarded write arrives. It must not be applied after a later holder has begun, or after a later write. */
     :: d_step {
             hasUnansweredWrite[c] || hasSharedGuard[c] ->
-            assert(key[c] != token[c] || newestHolder <= token[c])
+            assert(key[c] != token[c] || (newestHolder <= token[c] && !(c == 0 && isSuperseded)))
         }
 
     /* The contender's own deletion is committed, or that of an operator, or the revocation of the lease. */

@@ -17,6 +17,7 @@ import dev.pharos.recipes.config.ConfigOptions;
 import dev.pharos.recipes.config.ConfigValues;
 import dev.pharos.recipes.config.SharedConfig;
 import dev.pharos.recipes.internal.config.DiskCache;
+import dev.pharos.recipes.internal.contention.SessionPositions;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.wire.error.EtcdError;
 import java.time.Duration;
@@ -49,6 +50,7 @@ import org.jspecify.annotations.Nullable;
 public final class Pharos extends RecipeScope implements AutoCloseable {
     private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration DENIAL_RETENTION = Duration.ofHours(1);
+
     private static final Duration WORKER_TIMEOUT = Duration.ofSeconds(30);
 
     private final String application;
@@ -161,13 +163,11 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
         try {
             probe(timeout);
             problems.addAll(missingPermissions(timeout));
-            session.ifOpen()
-                    .flatMap(Session::requestFailure)
-                    .map(Throwable::getMessage)
-                    .ifPresent(problems::add);
+
         } catch (CallFailedException failure) {
             problems.add(String.valueOf(failure.getMessage()));
         }
+        problems.addAll(client().problems());
         client().rpc().channel().credentialsProblem().ifPresent(problems::add);
         configs.forEach(config -> config.problem().ifPresent(problems::add));
         return new PharosHealth(problems);
@@ -207,8 +207,8 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
     }
 
     /**
-     * Stops the workers of all queues, and waits up to 30 seconds for the items in progress. Call it before you close
-     * resources that the handlers use.
+     * Stops the workers of all queues and the members of all consumer groups, and waits up to 30 seconds for the items
+     * in progress. Call it before you close resources that the handlers use.
      */
     public void stopWorkers() {
         session.ifOpen().ifPresent(open -> Futures.awaitCompletion(open.stopWorkers(), WORKER_TIMEOUT));
@@ -216,7 +216,8 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
 
     /**
      * Drains the registered instances, {@linkplain #stopWorkers stops the queue workers}, and then releases all locks
-     * and leaderships. Stop your own work under a lock first. This method is idempotent.
+     * and leaderships. Other threads that hold one are told to stop, and get ten seconds for that. If they need longer,
+     * the lease is left to expire. This method is idempotent.
      */
     @Override
     public synchronized void close() {
@@ -224,6 +225,7 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
             discovery.ifOpen().ifPresent(DiscoveryClient::deregisterAll);
             stopWorkers();
         } finally {
+            session.ifOpen().ifPresent(open -> SessionPositions.of(open).closeSession(SessionPositions.CLOSE_TIMEOUT));
             session.close().ifPresent(Session::close);
             configs.forEach(SharedConfig::close);
             discovery.close().ifPresent(DiscoveryClient::close);

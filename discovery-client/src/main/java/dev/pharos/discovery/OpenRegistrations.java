@@ -2,9 +2,8 @@ package dev.pharos.discovery;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.pharos.client.internal.Futures;
+import dev.pharos.client.internal.ShutdownHook;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationOptions;
 import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
@@ -16,15 +15,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** The registrations of one client, and the shutdown hook that drains them. Thread-safe. */
-final class OpenRegistrations {
+/** The registrations of one client, which are drained when the JVM exits. Thread-safe. */
+final class OpenRegistrations implements ShutdownHook.Participant {
     /** The JVM halts when its hooks have ended, so the calls that are in progress after a drain get this much time. */
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
     /** What the hook allows for the writes of a drain. With the defaults, it then ends within Docker's ten seconds. */
     private static final Duration WRITE_TIME = Duration.ofSeconds(3);
 
     private final Map<Registration, RegistrationOptions> open = new ConcurrentHashMap<>();
-    private final Thread hook = new Thread(this::drainAtExit, "pharos-shutdown");
 
     @GuardedBy("this")
     private int hookUsers;
@@ -38,27 +36,27 @@ final class OpenRegistrations {
         }
     }
 
-    /** The hook is installed only while it is needed, because it keeps the client and its class loader in memory. */
     private synchronized void changeHookUsers(int difference) {
         hookUsers += difference;
-        try {
-            if (hookUsers == 0) {
-                Runtime.getRuntime().removeShutdownHook(hook);
-            } else if (hookUsers == difference) {
-                Runtime.getRuntime().addShutdownHook(hook);
-            }
-        } catch (IllegalStateException alreadyExiting) {
-            // Hooks can no longer be changed.
+        if (hookUsers == 0) {
+            ShutdownHook.remove(this);
+        } else {
+            ShutdownHook.add(this);
         }
     }
 
-    private void drainAtExit() {
+    @Override
+    public CompletableFuture<?> drain() {
         Duration longest = open.values().stream()
                 .map(RegistrationOptions::drainTimeout)
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
-        Futures.awaitCompletion(close(Lifetime.THIS_PROCESS::equals), longest.plus(WRITE_TIME));
-        Uninterruptibles.sleepUninterruptibly(GRACE_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        return close(Lifetime.THIS_PROCESS::equals)
+                .completeOnTimeout(null, longest.plus(WRITE_TIME).toMillis(), TimeUnit.MILLISECONDS)
+                .handleAsync(
+                        (done, failure) -> null,
+                        CompletableFuture.delayedExecutor(
+                                GRACE_PERIOD.toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
     }
 
     /** Drains the selected registrations in parallel. */

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.recipes")
             .allow("cache")
+            .allow("internal.telemetry")
             .allow(PackageMap.ENTRANCE)
             .allow("internal.retry", PackageMap.ENTRANCE)
             .allow("session", "internal.retry")
@@ -18,10 +19,22 @@ final class ArchitectureTest {
             .allow("stm", PackageMap.ENTRANCE, "internal.retry", "internal.contention")
             .allow("atomic", PackageMap.ENTRANCE, "internal.retry", "internal.contention")
             .allow("barrier", "internal.retry", "session", "atomic")
-            .allow("lock", "session", "internal.contention")
-            .allow("election", "internal.retry", "session", "atomic", "internal.contention")
-            .allow("queue", "internal.retry", "session", "internal.contention")
-            .allow("topic", "internal.retry", "session", "internal.contention");
+            .allow("lock", "internal.telemetry", "session", "internal.contention")
+            .allow("election", "internal.telemetry", "internal.retry", "session", "atomic", "internal.contention")
+            .allow(
+                    "queue",
+                    PackageMap.ENTRANCE,
+                    "internal.telemetry",
+                    "internal.retry",
+                    "session",
+                    "internal.contention")
+            .allow(
+                    "topic",
+                    PackageMap.ENTRANCE,
+                    "internal.telemetry",
+                    "internal.retry",
+                    "session",
+                    "internal.contention");
 
     @Test
     void the_recipes_follow_the_architecture_rules() {

@@ -42,8 +42,8 @@ public interface LoadBalancingStrategy {
 
     /**
      * Returns a strategy that picks the same instance for the same key. If the key's {@code hashCode()} is the same in
-     * every process, as it is for a string, all processes pick the same instance. The loss of an instance moves only
-     * the keys of that instance.
+     * every process, as it is for a string, all processes that use the same instances pick the same one. The loss of an
+     * instance moves only the keys of that instance.
      */
     static LoadBalancingStrategy consistentHash(Object key) {
         return withAffinity(pool -> pool.pickByHash(key));

@@ -3,8 +3,10 @@ package dev.pharos.recipes.election;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Futures;
+import dev.pharos.recipes.internal.contention.WaitLimit;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.recipes.session.SessionLostException;
 import java.lang.System.Logger.Level;
@@ -27,15 +29,16 @@ import org.jspecify.annotations.Nullable;
 final class BackgroundCampaign {
     private static final System.Logger LOG = System.getLogger(BackgroundCampaign.class.getName());
     private static final int CLOSE_TIMEOUT_SECONDS = 5;
-    private static final Duration MAX_DELAY = Duration.ofSeconds(10);
 
     private final Election election;
     private final String id;
     private final Function<Leadership, CompletableFuture<Void>> work;
     private final BooleanSupplier again;
 
-    /** The backoff after failures. Only the current campaign uses it. */
-    private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
+    private final BackgroundTasks.Task task;
+
+    /** The backoff after failures of the leader's work. Only the current campaign uses it. */
+    private final RetryBackoff backoff = new RetryBackoff(Duration.ofSeconds(10));
 
     /** Completes when this object is closed and no longer leads; fails when the session has ended. */
     private final CompletableFuture<Void> end = new CompletableFuture<>();
@@ -65,6 +68,8 @@ final class BackgroundCampaign {
         this.id = id;
         this.work = work;
         this.again = again;
+        this.task = election.session().client().background().newTask(() -> "the campaign in " + this);
+        whenDone(end, (done, failure) -> task.close());
     }
 
     /** Starts to campaign. Returns false if it campaigns or leads already. */
@@ -98,7 +103,7 @@ final class BackgroundCampaign {
                 end.complete(null);
                 return;
             }
-            started = election.campaignAsync(id);
+            started = election.campaignAsync(id, WaitLimit.none().onEntered(task::succeeded));
             campaign = started;
         }
         whenDone(started, (leadership, failure) -> {
@@ -110,8 +115,7 @@ final class BackgroundCampaign {
             } else if (isClosing()) {
                 end.complete(null);
             } else {
-                LOG.log(Level.WARNING, this + ": the campaign failed and will be retried", failure);
-                campaignLater(failure);
+                campaignAfter(task.retryAfter(failure));
             }
         });
     }
@@ -120,7 +124,7 @@ final class BackgroundCampaign {
         CompletableFuture<Void> workDone = work.apply(leadership);
         whenDone(
                 workDone.exceptionally(reportedBelow -> null)
-                        .thenCompose(done -> leadership.resignAsync().exceptionally(rejected -> null))
+                        .thenCompose(done -> leadership.resignAsync())
                         .thenCompose(resigned -> workDone),
                 (done, failure) -> afterLeadership(failure));
     }
@@ -139,7 +143,7 @@ final class BackgroundCampaign {
         if (isClosing()) {
             end.complete(null);
         } else if (campaigns && failure != null) {
-            campaignLater(failure);
+            campaignAfter(backoff.after(failure));
         } else if (campaigns) {
             backoff.reset();
             campaign();
@@ -150,9 +154,9 @@ final class BackgroundCampaign {
         return closing;
     }
 
-    private synchronized void campaignLater(Throwable failure) {
+    private synchronized void campaignAfter(CompletableFuture<Void> delay) {
         campaign = new CompletableFuture<>();
-        detach(backoff.after(failure).thenRunAsync(this::campaign, dispatcher().serialExecutor()));
+        detach(delay.thenRunAsync(this::campaign, dispatcher().serialExecutor()));
     }
 
     CallbackDispatcher dispatcher() {

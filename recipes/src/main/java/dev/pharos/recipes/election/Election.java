@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
+import dev.pharos.client.metrics.RecipeMeter;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
@@ -18,6 +19,7 @@ import dev.pharos.recipes.internal.contention.ReleasingFutures;
 import dev.pharos.recipes.internal.contention.WaitLimit;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.recipes.internal.retry.Timeouts;
+import dev.pharos.recipes.internal.telemetry.Telemetry;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.CompletionCause;
@@ -62,18 +64,16 @@ public final class Election {
     private final Session session;
     private final String name;
     private final ContenderQueue queue;
-    private final Duration safetyMargin;
 
-    private Election(Session session, String name, ContenderQueue queue, Duration safetyMargin) {
-        this.session = session;
-        this.name = name;
+    private Election(ContenderQueue queue) {
+        this.session = queue.session();
+        this.name = queue.name();
         this.queue = queue;
-        this.safetyMargin = safetyMargin;
     }
 
     /** Returns the election with this name. Elections such as {@code app} and {@code app/shard-1} are independent. */
     public static Election of(Session session, String name) {
-        return new Election(session, name, ContenderQueue.of(session, name), Duration.ZERO);
+        return new Election(ContenderQueue.of(session, name, ContenderQueue.Kind.ELECTION));
     }
 
     /**
@@ -84,11 +84,7 @@ public final class Election {
      *     the TTL
      */
     public Election withSafetyMargin(Duration time) {
-        if (time.isNegative() || time.multipliedBy(2).compareTo(session.ttl()) > 0) {
-            throw new IllegalArgumentException("the safety margin must be between 0 and half of the session's TTL of "
-                    + session.ttl() + ", not " + time);
-        }
-        return new Election(session, name, queue, time);
+        return new Election(queue.withSafetyMargin(time));
     }
 
     Session session() {
@@ -139,18 +135,21 @@ public final class Election {
      * fails only when the session ends.
      */
     public CompletableFuture<Leadership> campaignAsync(String value) {
+        return campaignAsync(value, WaitLimit.none());
+    }
+
+    CompletableFuture<Leadership> campaignAsync(String value, WaitLimit unlimited) {
         return ReleasingFutures.map(
-                campaign(value, WaitLimit.none()), Optional::orElseThrow, unwanted -> detach(unwanted.resignAsync()));
+                campaign(value, unlimited), Optional::orElseThrow, unwanted -> detach(unwanted.resignAsync()));
     }
 
     /** Starts a campaign, which ends with empty if others lead at the limit. Cancelling it deletes the key. */
     private CompletableFuture<Optional<Leadership>> campaign(String value, WaitLimit limit) {
+        new Telemetry(session.client(), name).record(RecipeMeter.LEADER, 0);
         CompletableFuture<Optional<QueuePosition>> elected = new CompletableFuture<>();
         enterQueue(value, limit, new RetryBackoff(MAX_DELAY), elected);
         return ReleasingFutures.map(
-                elected,
-                first -> first.map(position -> Leadership.start(queue, position, safetyMargin)),
-                Election::resign);
+                elected, first -> first.map(position -> new Leadership(queue, position)), Election::resign);
     }
 
     /** Waits in the queue until first, and enters it again when the position is lost while the session continues. */
@@ -210,7 +209,6 @@ public final class Election {
      * Derives the leader after each revision from the watch events of all candidates. Called by one thread at a time.
      */
     private final class LeaderTracker implements WatchListener {
-        private static final System.Logger LOG = System.getLogger(LeaderTracker.class.getName());
 
         private final Consumer<Optional<Candidate>> listener;
         private final Map<Bytes, KeyValue> candidates = new HashMap<>();
@@ -261,16 +259,14 @@ public final class Election {
             if (!started || !first.equals(reported)) {
                 started = true;
                 reported = first;
-                listener.accept(first.map(Candidate::of));
+                try {
+                    listener.accept(first.map(Candidate::of));
+                } catch (RuntimeException failure) {
+                    // The rest of the batch must still be applied.
+                    System.getLogger(Election.class.getName())
+                            .log(System.Logger.Level.ERROR, "an observer of " + name + " threw an exception", failure);
+                }
             }
-        }
-
-        @Override
-        public void onEnd(CallFailedException reason) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "the servers cancelled the watch on election " + name + "; its observer receives no more changes",
-                    reason);
         }
     }
 }

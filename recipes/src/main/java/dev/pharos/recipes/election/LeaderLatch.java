@@ -3,15 +3,20 @@ package dev.pharos.recipes.election;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.recipes.internal.contention.SessionPositions;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -67,6 +72,10 @@ public final class LeaderLatch implements AutoCloseable {
     /** How to end the current leadership; completes when the application requests the end. */
     private CompletableFuture<Resignation> resignation = new CompletableFuture<>();
 
+    /** The threads that were last told that this latch leads. A shutdown assumes that they act on it. */
+    @GuardedBy("this")
+    private final Set<Thread> leadingThreads = Collections.newSetFromMap(new WeakHashMap<>());
+
     private boolean closed;
     private boolean silent;
 
@@ -118,7 +127,7 @@ public final class LeaderLatch implements AutoCloseable {
     /** Calls the listener whenever this latch gains or loses the leadership, and immediately if it is the leader. */
     public synchronized Subscription addListener(LeaderLatchListener listener) {
         listeners.add(listener);
-        if (hasLeadership()) {
+        if (held().isPresent()) {
             callbacks.execute(() -> call(listener, LeaderLatchListener::isLeader));
         }
         return () -> listeners.remove(listener);
@@ -145,7 +154,25 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /** Returns the current leadership, whose guard protects writes, or empty if this latch is not the leader. */
-    public Optional<Leadership> leadership() {
+    public synchronized Optional<Leadership> leadership() {
+        Optional<Leadership> held = held();
+        if (held.isEmpty()) {
+            leadingThreads.remove(Thread.currentThread());
+        } else if (callingThread != Thread.currentThread()) {
+            leadingThreads.add(Thread.currentThread());
+        }
+        return held;
+    }
+
+    private synchronized void onAwaited() {
+        leadingThreads.add(Thread.currentThread());
+    }
+
+    private synchronized List<Thread> leadingThreads() {
+        return closed ? List.of() : List.copyOf(leadingThreads);
+    }
+
+    private Optional<Leadership> held() {
         CompletableFuture<Leadership> future = currentFuture();
         return future.isDone() && !future.isCompletedExceptionally()
                 ? Optional.of(future.join()).filter(Leadership::isHeld)
@@ -164,6 +191,7 @@ public final class LeaderLatch implements AutoCloseable {
      */
     public void await() throws InterruptedException {
         Futures.awaitInterruptibly(currentFuture().copy());
+        onAwaited();
     }
 
     /**
@@ -174,7 +202,9 @@ public final class LeaderLatch implements AutoCloseable {
      */
     public boolean await(Duration time) throws InterruptedException {
         boolean leads = Timeouts.await(time, () -> currentFuture().copy());
-        if (!leads) {
+        if (leads) {
+            onAwaited();
+        } else {
             campaign.election().requireReachable(time);
         }
         return leads;
@@ -200,7 +230,7 @@ public final class LeaderLatch implements AutoCloseable {
         synchronized (this) {
             requested = resignation;
         }
-        if (hasLeadership()) {
+        if (held().isPresent()) {
             requested.complete(action);
         }
     }
@@ -212,11 +242,16 @@ public final class LeaderLatch implements AutoCloseable {
                 return CompletableFuture.completedFuture(null);
             }
             resignation = requested;
+            leadingThreads.clear();
             current.complete(leadership);
             detach(notifyListeners(LeaderLatchListener::isLeader));
         }
         return CompletableFuture.anyOf(leadership.whenEnded(), requested)
                 .thenCompose(ended -> stopLeading())
+                .thenCompose(notified -> requested.isDone()
+                                || leadership.position().whenHoldEnded().isDone()
+                        ? CompletableFuture.completedFuture(null)
+                        : SessionPositions.of(campaign.election().session()).whenIdle(this::leadingThreads))
                 .thenCompose(
                         notified -> requested.getNow(Leadership::resignAsync).apply(leadership));
     }
@@ -282,6 +317,6 @@ public final class LeaderLatch implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "LeaderLatch[" + campaign + ", " + (hasLeadership() ? "leader" : "not leader") + "]";
+        return "LeaderLatch[" + campaign + ", " + (held().isPresent() ? "leader" : "not leader") + "]";
     }
 }

@@ -10,18 +10,18 @@ import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
 import dev.pharos.client.kv.Txn;
+import dev.pharos.client.metrics.RecipeMeter;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.atomic.DistributedAtomicValue;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
+import dev.pharos.recipes.internal.telemetry.Telemetry;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The leadership of an elected candidate, which lasts until the candidate resigns or loses it. The leadership is lost
@@ -29,8 +29,6 @@ import java.util.concurrent.TimeUnit;
  * stop the application, so its writes must be guarded. This class is thread-safe.
  */
 public final class Leadership implements AutoCloseable {
-    /** Longer than a healthy cluster needs, even to elect a new leader of its own. */
-    private static final int RESIGN_TIMEOUT_SECONDS = 5;
 
     /** Separates the lease from a number in the keys of this client; the keys of Go clients have only the lease. */
     private static final String NUMBER_SEPARATOR = ".";
@@ -41,63 +39,29 @@ public final class Leadership implements AutoCloseable {
     private final Client client;
     private final ContenderQueue queue;
     private final QueuePosition position;
-    private final Duration safetyMargin;
     private final DistributedAtomicValue<String> value;
-    private final Executor executor;
-    private final CompletableFuture<EndReason> end = new CompletableFuture<>();
 
-    /** Set before listeners are called, and final: a lease that is renewed at the last moment doesn't change it. */
-    private volatile boolean ended;
-
-    /** How a leadership ended. */
-    enum EndReason {
-        LOST,
-        RESIGNED
-    }
-
-    private Leadership(ContenderQueue queue, QueuePosition position, Duration safetyMargin) {
+    Leadership(ContenderQueue queue, QueuePosition position) {
         this.client = queue.session().client();
         this.queue = queue;
         this.position = position;
-        this.safetyMargin = safetyMargin;
         this.value = DistributedAtomicValue.ofString(client, position.key());
-        this.executor = client.dispatcher().serialExecutor();
-    }
-
-    static Leadership start(ContenderQueue queue, QueuePosition position, Duration safetyMargin) {
-        Leadership leadership = new Leadership(queue, position, safetyMargin);
-        CompletableFuture<?> deletion = leadership.value.awaitValueAsync(Optional::isEmpty);
-        detach(deletion.thenRun(leadership::setLost));
-        detach(leadership.end.thenRun(() -> deletion.cancel(false)));
-        detach(position.lost().thenRun(leadership::setLost));
-        if (!safetyMargin.isZero()) {
-            leadership.scheduleLoss();
-        }
-        return leadership;
-    }
-
-    private void scheduleLoss() {
-        long nanos = remaining().toNanos();
-        if (nanos > 0) {
-            CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, executor)
-                    .execute(this::scheduleLoss);
-        }
-    }
-
-    private void setLost() {
-        if (!ended) {
-            ended = true;
-            executor.execute(() -> end.complete(EndReason.LOST));
-        }
+        Telemetry telemetry = new Telemetry(client, queue.name());
+        telemetry.record(RecipeMeter.LEADER, 1);
+        detach(position.whenHoldEnded().thenAccept(isLost -> {
+            telemetry.record(RecipeMeter.LEADER, -1);
+            telemetry.record(RecipeMeter.LEADERSHIP_LOSSES, isLost ? 1 : 0);
+        }));
+        position.watchKey();
     }
 
     QueuePosition position() {
         return position;
     }
 
-    /** Completes when the leadership ends, on a callback thread. */
-    CompletableFuture<EndReason> whenEnded() {
-        return end;
+    /** Completes on a callback thread when the leadership has ended, or the leader must stop. */
+    CompletableFuture<?> whenEnded() {
+        return client.dispatcher().dispatch(CompletableFuture.anyOf(position.whenHoldEnded(), position.lost()));
     }
 
     /** Returns the term, which is greater than the terms of all earlier leaders. */
@@ -117,26 +81,16 @@ public final class Leadership implements AutoCloseable {
 
     /** Returns how long the leadership lasts at least without another lease renewal, or zero if it has ended. */
     public Duration remaining() {
-        Duration left = ended ? Duration.ZERO : position.remaining().minus(safetyMargin);
-        if (left.isNegative() || left.isZero()) {
-            setLost();
-            return Duration.ZERO;
-        }
-        return left;
+        return position.remaining();
     }
 
     /**
      * Returns a future that completes on a callback thread when the leadership is lost. The future never completes
-     * after a resignation.
+     * after a resignation, and cannot be cancelled. In an orderly shutdown, it also completes to ask the leader to
+     * resign.
      */
     public CompletableFuture<Void> lost() {
-        CompletableFuture<Void> lost = new CompletableFuture<>();
-        detach(end.thenAccept(reason -> {
-            if (reason == EndReason.LOST) {
-                lost.complete(null);
-            }
-        }));
-        return lost;
+        return position.lost();
     }
 
     /**
@@ -164,14 +118,12 @@ public final class Leadership implements AutoCloseable {
      * resignation continues in the background. Idempotent.
      */
     public void resign() {
-        Futures.await(resignAsync().completeOnTimeout(null, RESIGN_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+        Futures.awaitUninterruptibly(position.release(), QueuePosition.RELEASE_TIMEOUT);
     }
 
     /** Asynchronous variant of {@link #resign}. */
     public CompletableFuture<Void> resignAsync() {
-        ended = true;
-        end.complete(EndReason.RESIGNED);
-        return position.release();
+        return client.dispatcher().dispatch(position.release());
     }
 
     /** Same as {@link #resign}. */

@@ -5,23 +5,23 @@ import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
+import dev.pharos.client.metrics.RecipeMeter;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.contention.ReleasingFutures;
+import dev.pharos.recipes.internal.contention.SessionPositions;
 import dev.pharos.recipes.internal.contention.WaitLimit;
+import dev.pharos.recipes.internal.telemetry.Telemetry;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  * belong to a read-write lock.
  */
 public final class DistributedLock {
-    /** The TTL of sessions that a lock opens itself. */
+    /** The TTL of the session that the locks of a client share. */
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
     enum LockType {
@@ -69,58 +69,29 @@ public final class DistributedLock {
         PERMITS
     }
 
-    /** The same for all objects that stand for one lock, and for both halves of a read-write lock. */
-    record Identity(Client client, String name, boolean isReadWrite) {
-        /** Returns a map key. It is a list because the first {@code hashCode} of a record takes the JVM about 50 ms. */
-        List<?> keyFor(Object scope) {
-            return List.of(scope, client, name, isReadWrite);
-        }
-    }
-
-    private final Identity identity;
+    private final ContenderQueue queue;
     private final LockType type;
+    /** The number of permits that a semaphore's lock takes. */
+    private final int permits;
 
-    /** Null if each acquisition opens a session of its own. */
-    private final @Nullable Session sharedSession;
-
-    private final Function<Session, Acquisition> acquisitions;
-    private final Duration safetyMargin;
+    private final Telemetry telemetry;
 
     /** The last handle that this object returned, for {@link #toString}. */
     private volatile @Nullable LockHandle newest;
 
-    private DistributedLock(
-            Identity identity,
-            LockType type,
-            @Nullable Session sharedSession,
-            Function<Session, Acquisition> acquisitions,
-            Duration safetyMargin) {
-        if (identity.name().isEmpty()) {
-            throw new IllegalArgumentException("the name of a lock must not be empty; use a name such as locks/report");
-        }
-        this.identity = identity;
+    DistributedLock(ContenderQueue queue, LockType type, int permits) {
+        this.queue = queue;
         this.type = type;
-        this.sharedSession = sharedSession;
-        this.acquisitions = acquisitions;
-        this.safetyMargin = safetyMargin;
-    }
-
-    DistributedLock(Session session, String name, LockType type, Function<Session, Acquisition> acquisitions) {
-        this(
-                new Identity(session.client(), name, type == LockType.READ || type == LockType.WRITE),
-                type,
-                session,
-                acquisitions,
-                Duration.ZERO);
+        this.permits = permits;
+        this.telemetry = new Telemetry(queue.session().client(), queue.name());
     }
 
     /**
-     * Returns the lock with this name, for applications that use locks only occasionally. Each acquisition opens its
-     * own session with a TTL of 15 seconds, and closing the handle closes that session. This costs two more requests
-     * than a shared session.
+     * Returns the lock with this name. All locks that are created with the same client share one session with a TTL of
+     * 15 seconds, which lasts until the client is closed.
      */
     public static DistributedLock of(Client client, String name) {
-        return new DistributedLock(new Identity(client, name, false), LockType.MUTEX, null, mutex(name), Duration.ZERO);
+        return of(SessionPositions.sharedSession(client, DEFAULT_TTL), name);
     }
 
     /**
@@ -131,12 +102,14 @@ public final class DistributedLock {
      *     process, use {@link Session#openRecovering}
      */
     public static DistributedLock of(Session session, String name) {
-        return new DistributedLock(session, name, LockType.MUTEX, mutex(name));
+        return new DistributedLock(exclusiveQueue(session, name), LockType.MUTEX, 1);
     }
 
-    private static Function<Session, Acquisition> mutex(String name) {
-        return session ->
-                new Acquisition.Queued(ContenderQueue.of(session, name).exclusive(), "held by");
+    static ContenderQueue exclusiveQueue(Session session, String name) {
+        if (name.isEmpty()) {
+            throw new IllegalArgumentException("the name of a lock must not be empty; use a name such as locks/report");
+        }
+        return ContenderQueue.of(session, name, ContenderQueue.Kind.LOCK).waitingFor(name, "read", "write");
     }
 
     /**
@@ -148,8 +121,7 @@ public final class DistributedLock {
      * @throws IllegalStateException if this thread already holds the lock
      */
     public LockHandle acquire(Duration timeout) throws InterruptedException {
-        Call call = new Call();
-        return call.await(timeout, !timeout.isZero()).orElseThrow(() -> call.notAcquired(timeout));
+        return tryAcquire(timeout).orElseThrow(() -> notAcquired(timeout));
     }
 
     /**
@@ -160,7 +132,7 @@ public final class DistributedLock {
      * @throws IllegalStateException if this thread already holds the lock, and the timeout is not zero
      */
     public Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
-        return new Call().await(timeout, !timeout.isZero());
+        return timeout.compareTo(Duration.ZERO) > 0 && isHeldByThisThread() ? reenter() : await(timeout);
     }
 
     /**
@@ -170,12 +142,12 @@ public final class DistributedLock {
      * @throws CallFailedException if no server responds
      */
     public Optional<LockHandle> tryAcquire() {
-        return new Call().awaitUninterruptibly(false);
+        return awaitUninterruptibly(false);
     }
 
     /** Asynchronous variant of {@link #tryAcquire()}. The handle belongs to no thread. */
     public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
-        return new Call().start(WaitLimit.zero(), null);
+        return start(WaitLimit.zero());
     }
 
     /**
@@ -184,9 +156,7 @@ public final class DistributedLock {
      */
     public CompletableFuture<LockHandle> acquireAsync() {
         return ReleasingFutures.map(
-                new Call().start(WaitLimit.none(), null),
-                Optional::orElseThrow,
-                unwanted -> detach(unwanted.closeAsync()));
+                start(WaitLimit.none()), Optional::orElseThrow, unwanted -> detach(unwanted.closeAsync()));
     }
 
     private static void release(Optional<LockHandle> handle) {
@@ -198,8 +168,7 @@ public final class DistributedLock {
      * Any number of threads may share the object, for example in a field.
      */
     public ReentrantDistributedLock asJdkLock() {
-        return new ReentrantDistributedLock(
-                this, identity.keyFor(sharedSession == null ? identity.client() : sharedSession), type);
+        return new ReentrantDistributedLock(this, type == LockType.READ);
     }
 
     /**
@@ -214,26 +183,21 @@ public final class DistributedLock {
      * @param margin at most half of the session's TTL, because leases are renewed every third of the TTL
      */
     public DistributedLock withSafetyMargin(Duration margin) {
-        Duration ttl = sharedSession == null ? DEFAULT_TTL : sharedSession.ttl();
-        if (margin.isNegative() || margin.multipliedBy(2).compareTo(ttl) > 0) {
-            throw new IllegalArgumentException(
-                    "the safety margin must be between 0 and half of the session's TTL of " + ttl + ", not " + margin);
-        }
-        return new DistributedLock(identity, type, sharedSession, acquisitions, margin);
+        return new DistributedLock(queue.withSafetyMargin(margin), type, permits);
     }
 
     /** Returns the absolute name of this lock, with which its keys begin. */
     public String name() {
-        return identity.name();
+        return queue.name();
     }
 
     String description() {
-        return identity.name()
-                + switch (type) {
-                    case READ -> " for reading";
-                    case WRITE -> " for writing";
-                    case MUTEX, PERMITS -> "";
-                };
+        return switch (type) {
+            case MUTEX -> name();
+            case READ -> name() + " for reading";
+            case WRITE -> name() + " for writing";
+            case PERMITS -> "semaphore " + name() + " (permits: " + permits + ")";
+        };
     }
 
     /** Includes the name, and the fencing token while a handle of this object holds the lock. */
@@ -246,148 +210,123 @@ public final class DistributedLock {
         return "DistributedLock[" + description() + ", " + state + "]";
     }
 
-    /** One attempt to acquire the lock, made by the thread that creates this object. */
-    final class Call {
-        /** Null if holding the lock doesn't keep a thread from acquiring it again. */
-        private final @Nullable List<?> owner =
-                type == LockType.PERMITS ? null : List.of(Thread.currentThread(), identity.client(), identity.name());
+    /** Returns whether a thread that holds the other lock, which has the same name, reenters it through this one. */
+    boolean isSameAs(DistributedLock other) {
+        return queue.session() == other.queue.session()
+                && permits == other.permits
+                && (type == other.type || (isReadWrite() && other.isReadWrite()));
+    }
 
-        private @Nullable Acquisition acquisition;
+    private boolean isReadWrite() {
+        return type == LockType.READ || type == LockType.WRITE;
+    }
 
-        /** @param detectsDeadlock whether to fail, instead of waiting for a lock that this thread holds */
-        Optional<LockHandle> await(Duration timeout, boolean detectsDeadlock) throws InterruptedException {
-            if (detectsDeadlock && !timeout.isNegative() && isHeldByThisThread()) {
-                return reenter();
-            }
-            try {
-                return register(WaitLimit.await(timeout, limit -> start(limit, owner), DistributedLock::release));
-            } catch (CallFailedException failure) {
-                throw failure.withContext(notAcquiredWithin(timeout));
-            } catch (SessionLostException lost) {
-                throw lost.withContext(notAcquiredWithin(timeout));
-            }
-        }
-
-        Optional<LockHandle> awaitUninterruptibly(boolean mayWait) {
-            if (mayWait && isHeldByThisThread()) {
-                return reenter();
-            }
-            try {
-                return register(WaitLimit.awaitUninterruptibly(mayWait, limit -> start(limit, owner)));
-            } catch (CallFailedException failure) {
-                throw failure.withContext(description() + " was not acquired");
-            } catch (SessionLostException lost) {
-                throw lost.withContext(description() + " was not acquired");
-            }
-        }
-
-        /** Only a handle that has reached the thread counts as held by it. */
-        private Optional<LockHandle> register(Optional<LockHandle> acquired) {
-            if (owner != null && acquired.isPresent()) {
-                HeldLocks.add(owner, acquired.get());
-            }
-            return acquired;
-        }
-
-        private boolean isHeldByThisThread() {
-            return owner != null && HeldLocks.isHeld(owner);
-        }
-
-        /** The thread may still get the lock, for instance as another reader. */
-        private Optional<LockHandle> reenter() {
-            Optional<LockHandle> again = awaitUninterruptibly(false);
-            if (again.isEmpty()) {
-                throw new IllegalStateException("this thread already holds " + identity.name()
-                        + " and would deadlock. Release the lock first, or acquire it both times through"
-                        + " asJdkLock(), which is reentrant. If another thread will close the first handle, obtain"
-                        + " that handle with acquireAsync");
-            }
-            return again;
-        }
-
-        private CompletableFuture<Optional<LockHandle>> start(WaitLimit limit, @Nullable List<?> holder) {
-            Session session =
-                    sharedSession == null ? Session.openRecovering(identity.client(), DEFAULT_TTL) : sharedSession;
-            acquisition = acquisitions.apply(session);
-            CompletableFuture<Optional<LockHandle>> acquired = ReleasingFutures.map(
-                    acquisition.start(limit),
-                    first -> first.map(position -> newHandle(position, holder)),
-                    DistributedLock::release);
-            if (sharedSession == null) {
-                whenDone(acquired, (handle, failure) -> {
-                    if (failure != null || handle.isEmpty()) {
-                        session.close();
-                    }
-                });
-            }
-            return acquired;
-        }
-
-        private LockHandle newHandle(QueuePosition position, @Nullable List<?> holder) {
-            LockHandle handle = new LockHandle(position, position.key(), safetyMargin, mayHandOverEarly -> {
-                if (holder != null) {
-                    HeldLocks.remove(holder, position);
-                }
-                // Waiters for permits count the committed keys themselves.
-                CompletableFuture<Void> released = mayHandOverEarly && type != LockType.PERMITS
-                        ? position.releaseEarly()
-                        : position.releaseAndWake();
-                return sharedSession == null
-                        ? identity.client()
-                                .dispatcher()
-                                .dispatch(released)
-                                .whenComplete(
-                                        (done, failure) -> position.session().close())
-                        : released;
-            });
-            newest = handle;
-            return handle;
-        }
-
-        private String notAcquiredWithin(Duration timeout) {
-            return description() + " was not acquired within " + DurationText.of(timeout);
-        }
-
-        private LockNotAcquiredException notAcquired(Duration timeout) {
-            String holders = Futures.awaitUninterruptibly(Objects.requireNonNull(acquisition)
-                    .describeHolders()
-                    .exceptionally(failure -> "the lock was taken, and its holders could not be read"));
-            return new LockNotAcquiredException(
-                    notAcquiredWithin(timeout) + " from " + identity.client().endpoints() + ": " + holders);
+    Optional<LockHandle> await(Duration timeout) throws InterruptedException {
+        try {
+            return register(WaitLimit.await(timeout, this::start, DistributedLock::release));
+        } catch (CallFailedException failure) {
+            throw failure.withContext(notAcquiredWithin(timeout));
+        } catch (SessionLostException lost) {
+            throw lost.withContext(notAcquiredWithin(timeout));
         }
     }
 
-    /**
-     * The locks that threads of this process have acquired with blocking calls. It detects a thread that would wait for
-     * a lock that it holds itself. An owner is a list of the thread, the client and the name of the lock. Thread-safe.
-     */
-    private static final class HeldLocks {
-        /** Shared by the whole process, because several {@link DistributedLock} objects may stand for the same lock. */
-        private static final Map<List<?>, List<QueuePosition>> HELD = new ConcurrentHashMap<>();
-
-        static boolean isHeld(List<?> owner) {
-            return HELD.getOrDefault(owner, List.of()).stream()
-                    .anyMatch(position -> !position.remaining().isZero());
+    Optional<LockHandle> awaitUninterruptibly(boolean mayWait) {
+        if (mayWait && isHeldByThisThread()) {
+            return reenter();
         }
-
-        /** Registers the lock as held by the thread, until it is removed or known to be lost. */
-        static void add(List<?> owner, LockHandle handle) {
-            QueuePosition position = handle.position();
-            HELD.merge(
-                    owner,
-                    List.of(position),
-                    (others, added) ->
-                            Stream.concat(others.stream(), added.stream()).toList());
-            detach(position.lost().thenRun(() -> remove(owner, position)));
-            handle.whenFoundMissing(() -> remove(owner, position));
+        try {
+            return register(WaitLimit.awaitUninterruptibly(mayWait, this::start));
+        } catch (CallFailedException failure) {
+            throw failure.withContext(description() + " was not acquired");
+        } catch (SessionLostException lost) {
+            throw lost.withContext(description() + " was not acquired");
         }
+    }
 
-        static void remove(List<?> owner, QueuePosition position) {
-            HELD.computeIfPresent(owner, (key, positions) -> {
-                List<QueuePosition> others =
-                        positions.stream().filter(other -> other != position).toList();
-                return others.isEmpty() ? null : others;
-            });
+    /** Only a handle that has reached the thread counts as held by it. */
+    private Optional<LockHandle> register(Optional<LockHandle> acquired) {
+        acquired.ifPresent(handle -> {
+            ThreadHold hold = new ThreadHold(this, handle);
+            detach(handle.position().whenHoldEnded().thenRun(hold::remove));
+        });
+        return acquired;
+    }
+
+    private boolean isHeldByThisThread() {
+        return type != LockType.PERMITS
+                && ThreadHold.find(
+                                name(),
+                                hold -> hold.lock.queue.session().client()
+                                                == queue.session().client()
+                                        && !hold.handle.position().isLost())
+                        .isPresent();
+    }
+
+    /** The thread may still get the lock, for instance as another reader. */
+    private Optional<LockHandle> reenter() {
+        Optional<LockHandle> again = awaitUninterruptibly(false);
+        if (again.isEmpty()) {
+            throw new IllegalStateException("this thread already holds " + name()
+                    + " and would deadlock. Release the lock first, or acquire it both times through"
+                    + " asJdkLock(), which is reentrant. If another thread will close the first handle, obtain"
+                    + " that handle with acquireAsync");
         }
+        return again;
+    }
+
+    private CompletableFuture<Optional<LockHandle>> start(WaitLimit limit) {
+        long startedAt = System.nanoTime();
+        Telemetry.Span span = telemetry.start(Telemetry.Activity.LOCK, Map.of());
+        CompletableFuture<Optional<QueuePosition>> turn =
+                queue.enter((type == LockType.PERMITS ? permits + " " : "") + HolderDescription.now(), limit);
+        whenDone(turn, (held, failure) -> {
+            if (failure != null || held.isEmpty()) {
+                span.end(failure);
+            }
+        });
+        return ReleasingFutures.map(
+                turn,
+                held -> {
+                    if (held.isEmpty()) {
+                        telemetry.record(RecipeMeter.LOCK_TIMEOUTS, 1);
+                    }
+                    return held.map(position -> newHandle(position, startedAt, span));
+                },
+                DistributedLock::release);
+    }
+
+    private LockHandle newHandle(QueuePosition position, long startedAt, Telemetry.Span span) {
+        long acquiredAt = System.nanoTime();
+        telemetry.record(RecipeMeter.LOCK_WAIT, acquiredAt - startedAt);
+        detach(position.whenHoldEnded().thenAccept(isLost -> {
+            telemetry.record(RecipeMeter.LOCK_HOLD, System.nanoTime() - acquiredAt);
+            telemetry.record(RecipeMeter.LOCK_LOSSES, isLost ? 1 : 0);
+            span.end(isLost ? new LockLostException("the lock was lost: " + position.key()) : null);
+        }));
+        LockHandle handle = new LockHandle(position);
+        newest = handle;
+        return handle;
+    }
+
+    private String notAcquiredWithin(Duration timeout) {
+        return description() + " was not acquired within " + DurationText.of(timeout);
+    }
+
+    private LockNotAcquiredException notAcquired(Duration timeout) {
+        CompletableFuture<String> holders = type == LockType.PERMITS
+                ? DistributedSemaphore.describeHolders(queue)
+                : queue.contenders().thenApply(this::describeHolders);
+        return new LockNotAcquiredException(
+                notAcquiredWithin(timeout) + " from " + queue.session().client().endpoints() + ": "
+                        + Futures.awaitUninterruptibly(holders.exceptionally(
+                                failure -> "the lock was taken, and its holders could not be read")));
+    }
+
+    private String describeHolders(List<KeyValue> contenders) {
+        String relation = type == LockType.READ ? "a writer holds the lock or is waiting for it: " : "held by ";
+        return contenders.isEmpty()
+                ? "the lock was released just after the timeout; try again"
+                : relation + HolderDescription.describe(contenders, queue.session());
     }
 }

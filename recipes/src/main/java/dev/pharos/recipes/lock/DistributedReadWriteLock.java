@@ -1,7 +1,11 @@
 package dev.pharos.recipes.lock;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
+
 import dev.pharos.client.internal.Futures;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
+import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.lock.DistributedLock.LockType;
 import dev.pharos.recipes.session.Session;
 import java.util.concurrent.CompletableFuture;
@@ -32,18 +36,13 @@ public final class DistributedReadWriteLock {
     private DistributedReadWriteLock(Session session, String name) {
         String readPrefix = name + "/read/";
         writePrefix = name + "/write/";
-        ContenderQueue queue = ContenderQueue.of(session, name);
-        Acquisition read = new Acquisition.Queued(
-                queue.waitingFor("write").writing(readPrefix), "a writer holds the lock or is waiting for it:");
-        Acquisition write = new Acquisition.Queued(queue.exclusive().writing(writePrefix, readPrefix), "held by");
-        readLock = new DistributedLock(session, name, LockType.READ, same -> read);
-        writeLock = new DistributedLock(session, name, LockType.WRITE, same -> write);
+        ContenderQueue queue = DistributedLock.exclusiveQueue(session, name);
+        readLock = new DistributedLock(queue.waitingFor(name, "write").writing(readPrefix), LockType.READ, 1);
+        writeLock = new DistributedLock(queue.writing(writePrefix, readPrefix), LockType.WRITE, 1);
     }
 
     public static DistributedReadWriteLock of(Session session, String name) {
-        if (name.isEmpty()) {
-            throw new IllegalArgumentException("the name of a lock must not be empty");
-        }
+
         return new DistributedReadWriteLock(session, name);
     }
 
@@ -71,7 +70,25 @@ public final class DistributedReadWriteLock {
         if (!write.key().startsWith(writePrefix)) {
             throw new IllegalArgumentException(write + " is not a handle of this write lock");
         }
-        return write.downgrade();
+        QueuePosition position = write.position();
+        CompletableFuture<LockHandle> reading = position.session()
+                .client()
+                .dispatcher()
+                .dispatch(write.startDowngrade()
+                        .thenApply(deleted -> {
+                            if (position.isLost() || position.whenHoldEnded().isDone()) {
+                                throw new LockLostException(
+                                        "the write lock was lost or released before it could be downgraded: " + write);
+                            }
+                            return new LockHandle(position);
+                        })
+                        .copy());
+        whenDone(reading, (handle, failure) -> {
+            if (failure != null) {
+                detach(position.release());
+            }
+        });
+        return reading;
     }
 
     /**

@@ -1,31 +1,23 @@
 package dev.pharos.recipes.lock;
 
-import static dev.pharos.wire.internal.DetachedFutures.detach;
-import static dev.pharos.wire.internal.DetachedFutures.whenDone;
-
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
-import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
-import dev.pharos.recipes.internal.contention.FirstMatchingEvent;
 import dev.pharos.recipes.internal.contention.QueuePosition;
-import dev.pharos.recipes.internal.contention.ReleasingFutures;
-import dev.pharos.recipes.internal.contention.WaitLimit;
+import dev.pharos.recipes.internal.contention.QueuePosition.Blocker;
 import dev.pharos.recipes.lock.DistributedLock.LockType;
 import dev.pharos.recipes.session.Session;
-import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /**
  * A distributed counting semaphore. Permits belong to no thread, so one thread may hold several permits, and another
@@ -88,11 +80,11 @@ public final class DistributedSemaphore {
         if (number < 1) {
             throw new IllegalArgumentException("the number of permits must be at least 1, not " + number);
         }
-        return new DistributedLock(
-                session,
-                "semaphore " + name + " (permits: " + number + ")",
-                LockType.PERMITS,
-                same -> new Permits(number));
+        ContenderQueue queue = ContenderQueue.of(session, name, ContenderQueue.Kind.LOCK)
+                .waitingFor(name + "/queue")
+                .writing(claimsPrefix, name + "/queue/")
+                .withAdmission(position -> tryTake(number, position));
+        return new DistributedLock(queue, LockType.PERMITS, number);
     }
 
     /** Returns the total number of permits, including the permits that are in use. */
@@ -124,41 +116,17 @@ public final class DistributedSemaphore {
         return "DistributedSemaphore[" + name + "]";
     }
 
-    /**
-     * Acquires permits. Whether there are enough depends only on the earlier claims. The queue lets one waiter at a
-     * time watch those claims.
-     */
-    private final class Permits implements Acquisition {
-        private final int number;
-        private final ContenderQueue queue = ContenderQueue.of(session, name);
+    static CompletableFuture<String> describeHolders(ContenderQueue queue) {
+        return queue.waitingFor(queue.name() + "/claims")
+                .contenders()
+                .thenApply(claims -> claims.isEmpty()
+                        ? "no permits are held now; check that the semaphore has enough permits, and try again"
+                        : permitsOf(claims) + " permits are held or requested, first by "
+                                + HolderDescription.describe(claims, queue.session()));
+    }
 
-        Permits(int number) {
-            this.number = number;
-        }
-
-        @Override
-        public CompletableFuture<Optional<QueuePosition>> start(WaitLimit limit) {
-            return ReleasingFutures.compose(
-                    queue.waitingFor("queue")
-                            .writing(claimsPrefix, name + "/queue/")
-                            .advisory()
-                            .enter(number + " " + HolderDescription.now(), limit),
-                    position -> new PermitClaim(number, position.orElseThrow(), limit).start(),
-                    claimed -> claimed.ifPresent(unwanted -> detach(unwanted.release())));
-        }
-
-        @Override
-        public CompletableFuture<String> describeHolders() {
-            return queue.waitingFor("claims")
-                    .contenders()
-                    .thenApply(claims -> claims.isEmpty()
-                            ? "no permits are held now; check that the semaphore has enough permits, and try again"
-                            : claims.stream()
-                                            .mapToLong(DistributedSemaphore::permitsOf)
-                                            .sum()
-                                    + " permits are held or requested, first by "
-                                    + HolderDescription.describe(claims, session));
-        }
+    private static long permitsOf(List<KeyValue> claims) {
+        return claims.stream().mapToLong(DistributedSemaphore::permitsOf).sum();
     }
 
     /** The number of permits at the start of the value. */
@@ -176,108 +144,38 @@ public final class DistributedSemaphore {
     /**
      * Takes semaphore permits for a contender. The permits of all earlier claims count as used, whether they are
      * granted or not. Earlier claims can only disappear, so once there are enough permits, they stay free until this
-     * contender takes them. One step is under way at a time.
+     * contender takes them. The queue lets one waiter at a time watch those claims.
      */
-    private final class PermitClaim {
-        private final int permits;
-        private final QueuePosition position;
-        private final WaitLimit limit;
-        private final CompletableFuture<Optional<QueuePosition>> result = new CompletableFuture<>();
-
-        PermitClaim(int permits, QueuePosition position, WaitLimit limit) {
-            this.permits = permits;
-            this.position = position;
-            this.limit = limit;
-        }
-
-        /** Completes with empty if there aren't enough permits when the limit is reached. */
-        CompletableFuture<Optional<QueuePosition>> start() {
-            whenDone(result, (handle, failure) -> {
-                if (failure != null) {
-                    detach(position.release());
-                }
-            });
-            detach(position.lost().thenRun(() -> result.completeExceptionally(position.lossException())));
-            checkPermits();
-            return result;
-        }
-
-        private void commit(Txn txn, Consumer<TxnResult> next) {
-            whenDone(
-                    position.commitWithRetries(txn, () -> !limit.isReached() && !result.isDone()),
-                    (response, failure) -> {
-                        try {
-                            if (failure != null) {
-                                result.completeExceptionally(failure);
-                            } else if (!result.isDone()) {
-                                next.accept(response);
-                            }
-                        } catch (IllegalStateException unreadable) {
-                            result.completeExceptionally(unreadable);
-                        }
-                    });
-        }
-
-        private void checkPermits() {
-            boolean isLastCheck = limit.isReached();
-            Txn txn = Txn.of(
-                    Get.key(position.key()),
-                    Get.key(limitKey),
-                    Get.prefix(claimsPrefix).createdBetween(0, position.revision() - 1));
-            commit(txn, response -> evaluate(response, isLastCheck));
-        }
-
-        private void evaluate(TxnResult response, boolean isLastCheck) {
+    private CompletableFuture<Optional<Blocker>> tryTake(int permits, QueuePosition position) {
+        Txn read = Txn.of(
+                Get.key(position.key()),
+                Get.key(limitKey),
+                Get.prefix(claimsPrefix).createdBetween(0, position.revision() - 1));
+        return position.send(read).thenCompose(response -> {
+            position.requireOwnKey(response.get(0));
             Optional<KeyValue> total = response.get(1).first();
-            long used = response.get(2).keyValues().stream()
-                    .mapToLong(DistributedSemaphore::permitsOf)
-                    .sum();
-            if (response.get(0).first().isEmpty()) {
-                result.completeExceptionally(new SessionLostException("another client deleted the key " + position.key()
-                        + " while this caller was waiting for permits"));
-            } else if (total.isEmpty()) {
-                Put first = Put.of(limitKey, Integer.toString(initialPermits));
-                commit(Txn.when(Compare.absent(limitKey)).then(first), done -> checkPermits());
-            } else if (used + permits <= permitsOf(total.get())) {
-                take(total.get());
-            } else if (isLastCheck) {
-                detach(position.leave().thenRun(() -> result.complete(Optional.empty())));
-            } else {
-                await(response);
+            if (total.isEmpty()) {
+                return position.send(Txn.when(Compare.absent(limitKey))
+                                .then(Put.of(limitKey, Integer.toString(initialPermits))))
+                        .thenCompose(created -> tryTake(permits, position));
             }
-        }
+            if (permitsOf(response.get(2).keyValues()) + permits > permitsOf(total.get())) {
+                return CompletableFuture.completedFuture(Optional.of(changeAfter(response.revision())));
+            }
+            return position.send(Txn.when(position.guard(), Compare.unchanged(total.get()))
+                            .then(Delete.key(position.keys().get(1))))
+                    .thenCompose(taken -> taken.succeeded()
+                            ? CompletableFuture.completedFuture(Optional.empty())
+                            : tryTake(permits, position));
+        });
+    }
 
-        private void take(KeyValue total) {
-            String queueKey = position.keys().get(1);
-            Txn take = Txn.when(position.guard(), Compare.unchanged(total)).then(Delete.key(queueKey));
-            commit(take, response -> {
-                if (response.succeeded()) {
-                    result.complete(Optional.of(position));
-                } else {
-                    checkPermits();
-                }
-            });
-        }
-
-        private void await(TxnResult response) {
-            // The claims and the limit are adjacent, so one range has them without the queue.
-            KeyRange range = KeyRange.from(
-                    Bytes.fromUtf8(claimsPrefix), Bytes.fromUtf8(limitKey).successor());
-            WatchOptions options = WatchOptions.range(range).fromRevision(response.revision() + 1);
-            CompletableFuture<Void> event = FirstMatchingEvent.await(session.client(), options, this::mayFreePermits);
-            whenDone(result, (handle, failure) -> event.cancel(false));
-            limit.whenReached(() -> event.cancel(false));
-            whenDone(event, (nothing, failure) -> {
-                if (failure == null || (event.isCancelled() && !result.isDone())) {
-                    checkPermits();
-                } else {
-                    result.completeExceptionally(failure);
-                }
-            });
-        }
-
-        private boolean mayFreePermits(WatchEvent event) {
-            return event.isDelete() || event.keyValue().key().toUtf8().equals(limitKey);
-        }
+    /** The claims and the limit are adjacent, so one range has them without the queue. */
+    private Blocker changeAfter(long revision) {
+        KeyRange range = KeyRange.from(
+                Bytes.fromUtf8(claimsPrefix), Bytes.fromUtf8(limitKey).successor());
+        return new Blocker(
+                WatchOptions.range(range).fromRevision(revision + 1),
+                event -> event.isDelete() || event.key().toUtf8().equals(limitKey));
     }
 }

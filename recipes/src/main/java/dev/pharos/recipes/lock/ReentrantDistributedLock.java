@@ -2,18 +2,16 @@ package dev.pharos.recipes.lock;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.recipes.lock.DistributedLock.LockType;
+import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.session.SessionLostException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A distributed lock with the JDK's {@link Lock} interface. Like {@link java.util.concurrent.locks.ReentrantLock}, the
@@ -43,28 +41,12 @@ import java.util.concurrent.locks.Lock;
  * <p>This class is thread-safe.
  */
 public final class ReentrantDistributedLock implements Lock {
-    /** The locks that each thread holds. It is static because several objects may stand for the same lock. */
-    private static final ThreadLocal<Map<List<?>, Hold>> HOLDS = ThreadLocal.withInitial(HashMap::new);
-
-    /** One acquisition from the cluster. A writer that also locks for reading needs no second one. */
-    private static final class Hold {
-        private LockHandle handle;
-        private int exclusive;
-        private int shared;
-
-        Hold(LockHandle handle) {
-            this.handle = handle.ofJdkLock();
-        }
-    }
-
     private final DistributedLock lock;
-    private final List<?> key;
     private final boolean isShared;
 
-    ReentrantDistributedLock(DistributedLock lock, List<?> key, LockType type) {
+    ReentrantDistributedLock(DistributedLock lock, boolean isShared) {
         this.lock = lock;
-        this.key = key;
-        this.isShared = type == LockType.READ;
+        this.isShared = isShared;
     }
 
     /**
@@ -76,7 +58,7 @@ public final class ReentrantDistributedLock implements Lock {
     @Override
     public void lock() {
         if (!reenter()) {
-            enter(lock.new Call().awaitUninterruptibly(true));
+            enter(lock.awaitUninterruptibly(true));
         }
     }
 
@@ -98,7 +80,7 @@ public final class ReentrantDistributedLock implements Lock {
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         requireNotInterrupted();
         Duration timeout = Duration.ofNanos(Math.max(0, unit.toNanos(time)));
-        return !isUpgrade() && (reenter() || enter(lock.new Call().await(timeout, false)));
+        return !isUpgrade() && (reenter() || enter(lock.await(timeout)));
     }
 
     private static void requireNotInterrupted() throws InterruptedException {
@@ -108,18 +90,18 @@ public final class ReentrantDistributedLock implements Lock {
     }
 
     private boolean isUpgrade() {
-        Hold hold = HOLDS.get().get(key);
+        ThreadHold hold = findHold();
         return hold != null && !isShared && hold.exclusive == 0;
     }
 
     private boolean reenter() {
-        Hold hold = HOLDS.get().get(key);
+        ThreadHold hold = findHold();
         if (hold == null) {
             return false;
         } else if (isUpgrade()) {
             throw new IllegalStateException("this thread holds the read lock and would deadlock if it acquired "
                     + lock.description() + "; unlock the read lock first");
-        } else if (!hold.handle.isHeld()) {
+        } else if (hold.handle.position().isLost()) {
             throw lostException();
         }
         addToCount(hold, 1);
@@ -128,14 +110,13 @@ public final class ReentrantDistributedLock implements Lock {
 
     private boolean enter(Optional<LockHandle> acquired) {
         if (acquired.isPresent()) {
-            Hold hold = new Hold(acquired.get());
-            addToCount(hold, 1);
-            HOLDS.get().put(key, hold);
+            // Unlike the hold of a plain handle, this one lasts until it is unlocked, also after a loss.
+            addToCount(new ThreadHold(lock, acquired.get().ofJdkLock()), 1);
         }
         return acquired.isPresent();
     }
 
-    private void addToCount(Hold hold, int change) {
+    private void addToCount(ThreadHold hold, int change) {
         if (isShared) {
             hold.shared += change;
         } else {
@@ -152,27 +133,25 @@ public final class ReentrantDistributedLock implements Lock {
      */
     @Override
     public void unlock() {
-        Hold hold = requireHold();
-        boolean wasHeld = hold.handle.isHeld();
+        ThreadHold hold = requireHold();
+        QueuePosition position = hold.handle.position();
+        boolean wasLost = position.isLost();
         addToCount(hold, -1);
         if (hold.exclusive == 0 && hold.shared == 0) {
-            HOLDS.get().remove(key);
+            hold.remove();
             hold.handle.close();
-            wasHeld &= !hold.handle.position().wasDeletedByOthers();
-        } else if (wasHeld && !isShared && hold.exclusive == 0) {
-            downgrade(hold);
+        } else if (!isShared && hold.exclusive == 0) {
+            Futures.awaitUninterruptibly(hold.handle.startDowngrade(), QueuePosition.RELEASE_TIMEOUT);
+            hold.handle = new LockHandle(position).ofJdkLock();
         }
-        if (!wasHeld) {
+        if (wasLost || position.isLost()) {
             throw lostException();
         }
     }
 
-    private void downgrade(Hold hold) {
-        try {
-            hold.handle = Futures.awaitUninterruptibly(hold.handle.downgrade()).ofJdkLock();
-        } catch (SessionLostException lost) {
-            throw lostException();
-        }
+    private @Nullable ThreadHold findHold() {
+        return ThreadHold.find(lock.name(), hold -> hold.exclusive + hold.shared > 0 && lock.isSameAs(hold.lock))
+                .orElse(null);
     }
 
     private LockLostException lostException() {
@@ -180,8 +159,8 @@ public final class ReentrantDistributedLock implements Lock {
                 + " was lost while this thread held it, so another holder may have run concurrently");
     }
 
-    private Hold requireHold() {
-        Hold hold = HOLDS.get().get(key);
+    private ThreadHold requireHold() {
+        ThreadHold hold = findHold();
         if (hold == null || getHoldCount() == 0) {
             throw new IllegalMonitorStateException("this thread does not hold the lock " + lock.description());
         }
@@ -190,16 +169,16 @@ public final class ReentrantDistributedLock implements Lock {
 
     /** Returns the number of this thread's {@code lock} calls without an {@code unlock}, even if the lock was lost. */
     public int getHoldCount() {
-        Hold hold = HOLDS.get().get(key);
+        ThreadHold hold = findHold();
         if (hold == null) {
             return 0;
         }
         return isShared ? hold.shared : hold.exclusive;
     }
 
-    /** Returns whether this thread has locked the lock and is known to still hold it; see {@link LockHandle#isHeld}. */
+    /** Returns whether this thread has locked the lock and is known to still hold it. */
     public boolean isHeldByCurrentThread() {
-        return getHoldCount() > 0 && handle().isHeld();
+        return getHoldCount() > 0 && !handle().position().isLost();
     }
 
     /**

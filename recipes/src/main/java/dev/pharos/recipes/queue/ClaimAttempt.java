@@ -137,13 +137,13 @@ final class ClaimAttempt {
      * the lease.
      */
     CompletableFuture<?> cancel() {
-        return context.commitFenced(lease, fence, Txn.of(Get.prefix(keys.claimsPrefix())))
+        return context.release(lease, fence, Txn.of(Get.prefix(keys.claimsPrefix())))
                 .thenCompose(retryResult -> {
                     Operation[] releases = retryResult.value().get(0).keyValues().stream()
                             .filter(claim -> claim.value().equals(Bytes.fromUtf8(token)))
                             .map(ClaimAttempt::release)
                             .toArray(Operation[]::new);
-                    return context.commitWithRetries(lease, Txn.of(releases));
+                    return context.release(lease, fence, Txn.of(releases));
                 });
     }
 

@@ -11,9 +11,13 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
+import dev.pharos.client.metrics.RecipeMeter;
+import dev.pharos.recipes.internal.retry.WriteFence;
+import dev.pharos.recipes.internal.telemetry.Envelope;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -30,13 +34,15 @@ import java.util.concurrent.atomic.AtomicReference;
  * {@link dev.pharos.client.model.CallFailedException} if there is no response. This class is thread-safe.
  */
 public final class ClaimedItem implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ClaimedItem.class.getName());
     private static final int MAX_DOUBLINGS = 12;
 
     private final QueueContext context;
     private final QueueKeys keys;
     private final KeepAliveLease lease;
     private final String id;
-    private final Bytes value;
+    private final Bytes stored;
+    private final Envelope envelope;
     private final long attempts;
 
     /** The revision at which the item was claimed. */
@@ -53,14 +59,19 @@ public final class ClaimedItem implements AutoCloseable {
         this.keys = context.keys();
         this.lease = lease;
         this.id = id;
-        this.value = value;
+        this.stored = value;
+        this.envelope = Envelope.decode(value);
         this.attempts = attempts;
         this.revision = revision;
         extendTimeout(context.options().claimTimeout());
     }
 
     public Bytes value() {
-        return value;
+        return envelope.value();
+    }
+
+    Map<String, String> headers() {
+        return envelope.headers();
     }
 
     /** Returns the number of times that the item has been claimed, including this claim. */
@@ -95,7 +106,9 @@ public final class ClaimedItem implements AutoCloseable {
             detach(next.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS)
                     .thenAccept(isOver -> {
                         if (isOver) {
-                            detach(releaseAsync());
+                            LOG.log(System.Logger.Level.WARNING, "the claim of {0} has timed out", this);
+                            context.telemetry().record(RecipeMeter.QUEUE_FAILURES, 1);
+                            close();
                         }
                     }));
         }
@@ -177,7 +190,14 @@ public final class ClaimedItem implements AutoCloseable {
 
     /** Asynchronous variant of {@link #fail}. */
     public CompletableFuture<Void> failAsync(String reason) {
+        context.telemetry().record(RecipeMeter.QUEUE_FAILURES, 1);
         if (attempts >= context.options().maxAttempts()) {
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "the item {0} of {1} becomes a dead letter: {2}",
+                    id,
+                    keys.name(),
+                    reason);
             return releaseWith(
                     Delete.key(keys.itemKey(id)),
                     Delete.key(keys.attemptsKey(id)),
@@ -193,7 +213,20 @@ public final class ClaimedItem implements AutoCloseable {
      * the count is the version of a key, which cannot be decremented.
      */
     CompletableFuture<Void> releaseUndelivered() {
-        return attempts == 1 ? releaseWith(Delete.key(keys.attemptsKey(id))) : releaseWith();
+        return attempts == 1 ? releaseInBackground(Delete.key(keys.attemptsKey(id))) : releaseInBackground();
+    }
+
+    private CompletableFuture<Void> releaseInBackground(Operation... operations) {
+        return context.release(
+                        lease,
+                        context.newFence(),
+                        Txn.when(guard()).then(operations).then(Delete.key(keys.claimKey(id))))
+                .thenRun(this::onEnded);
+    }
+
+    private void onEnded() {
+        ended = true;
+        Objects.requireNonNull(timeout.get()).complete(false);
     }
 
     boolean isEnded() {
@@ -206,7 +239,7 @@ public final class ClaimedItem implements AutoCloseable {
     }
 
     private Put put(String key) {
-        return Put.of(Bytes.fromUtf8(key), value);
+        return Put.of(Bytes.fromUtf8(key), stored);
     }
 
     private CompletableFuture<Void> releaseWith(Operation... operations) {
@@ -224,14 +257,15 @@ public final class ClaimedItem implements AutoCloseable {
      */
     private CompletableFuture<Boolean> endClaim(Txn txn) {
         Txn guarded = Txn.when(guard()).then(txn.then(Delete.key(keys.claimKey(id))));
-        return context.commitFenced(lease, context.newFence(), guarded).thenApply(retryResult -> {
+        WriteFence fence = context.newFence();
+        fence.allowOtherLeases();
+        return context.commitFenced(lease, fence, guarded).thenApply(retryResult -> {
             TxnResult result = retryResult.value();
             if (result.succeeded() && !result.txn(0).succeeded()) {
                 return false;
             }
             boolean isApplied = result.succeeded() || (retryResult.ambiguous() && isHeld());
-            ended = true;
-            Objects.requireNonNull(timeout.get()).complete(false);
+            onEnded();
             if (!isApplied) {
                 throw new ClaimLostException(id);
             }
@@ -243,7 +277,7 @@ public final class ClaimedItem implements AutoCloseable {
     @Override
     public void close() {
         if (!ended) {
-            detach(releaseAsync());
+            detach(releaseInBackground());
         }
     }
 

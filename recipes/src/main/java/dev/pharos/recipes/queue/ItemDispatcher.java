@@ -5,7 +5,6 @@ import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseState;
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchBatch.Origin;
@@ -19,6 +18,7 @@ import dev.pharos.recipes.queue.QueueStorage.ClaimableItems;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.value.Bytes;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -270,8 +270,11 @@ final class ItemDispatcher {
     private void deliver(ClaimedItem item) {
         lastValueBytes = item.value().length();
         if (item.isOverMaxAttempts()) {
-            detach(item.failAsync(
-                    "the maximum number of attempts was exceeded; the last claim ended without an acknowledgement"));
+            // If the cluster rejects the dead letter, the item must not stay claimed, nor be claimed again at once.
+            whenDone(
+                    item.failAsync("the maximum number of attempts was exceeded; the last claim ended without an"
+                            + " acknowledgement"),
+                    (done, failure) -> item.extendTimeout(Duration.ofNanos(AFTER_REJECTION_NANOS)));
             return;
         }
         while (!requests.isEmpty()) {
@@ -337,9 +340,6 @@ final class ItemDispatcher {
         private @Nullable CompletableFuture<QueuePosition> position;
         private @Nullable Watcher watcher;
 
-        /** Whether the servers have cancelled the watch. */
-        private volatile boolean watchEnded;
-
         /**
          * Waits for items.
          *
@@ -347,12 +347,14 @@ final class ItemDispatcher {
          */
         void awaitItems(long revision) {
             CompletableFuture<QueuePosition> current = position;
-            if (current == null || current.isCompletedExceptionally()) {
+            if (current == null
+                    || current.isCompletedExceptionally()
+                    || (current.isDone() && current.join().isLost())) {
+                stop();
                 position =
                         ContenderQueue.of(context.session(), keys.idleQueue()).enter("");
                 whenDone(position, this::onPosition);
-            } else if (current.isDone() && (watcher == null || watchEnded)) {
-                watchEnded = false;
+            } else if (current.isDone() && watcher == null) {
                 watcher = context.client()
                         .watchAsync(WatchOptions.range(keys.watchedRange()).fromRevision(revision + 1), this);
             }
@@ -372,12 +374,6 @@ final class ItemDispatcher {
             if (batch.origin() != Origin.EVENTS || hasClaimable(batch)) {
                 wake();
             }
-        }
-
-        /** The next read starts another watch. */
-        @Override
-        public void onEnd(CallFailedException reason) {
-            watchEnded = true;
         }
 
         /** Whether an item was added or released. */

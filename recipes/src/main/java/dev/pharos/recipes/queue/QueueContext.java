@@ -2,12 +2,14 @@ package dev.pharos.recipes.queue;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.AsyncKv;
+import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.internal.retry.WriteFence;
+import dev.pharos.recipes.internal.telemetry.Telemetry;
 import dev.pharos.recipes.session.Session;
 import java.util.concurrent.CompletableFuture;
 
@@ -38,5 +40,36 @@ record QueueContext(Session session, QueueKeys keys, QueueOptions options) {
     /** Commits an idempotent transaction, and retries it while the lease lives. Completes on the network thread. */
     CompletableFuture<RetryResult<TxnResult>> commitWithRetries(KeepAliveLease lease, Txn txn) {
         return RetryingCall.start(client(), () -> !lease.remaining().isZero(), () -> kv().send(txn));
+    }
+
+    /**
+     * Like {@link #commitFenced}, but also retries after rejections, because a claim would otherwise stay indefinitely.
+     */
+    CompletableFuture<RetryResult<TxnResult>> release(KeepAliveLease lease, WriteFence fence, Txn txn) {
+        return RetryingCall.inBackground(
+                client(),
+                () -> "the release of an item of " + keys.name(),
+                () -> !lease.remaining().isZero(),
+                () -> fence.send(lease.id(), txn));
+    }
+
+    Telemetry telemetry() {
+        return new Telemetry(client(), keys.name());
+    }
+
+    CompletableFuture<QueueSizes> sizes() {
+        Txn counts = Txn.of(
+                Get.prefix(keys.itemsPrefix()).countOnly(),
+                Get.prefix(keys.claimsPrefix()).countOnly(),
+                Get.prefix(keys.delayedPrefix()).countOnly(),
+                Get.prefix(keys.deadPrefix()).countOnly());
+        return kv().send(counts).thenApply(counted -> {
+            long claimed = counted.get(1).count();
+            return new QueueSizes(
+                    counted.get(0).count() - claimed,
+                    claimed,
+                    counted.get(2).count(),
+                    counted.get(3).count());
+        });
     }
 }

@@ -3,9 +3,9 @@ package dev.pharos.recipes.queue;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
-import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Txn;
-import dev.pharos.client.kv.TxnResult;
+import dev.pharos.recipes.Codec;
+import dev.pharos.recipes.internal.telemetry.Telemetry;
 import dev.pharos.recipes.session.Session;
 import java.time.Duration;
 import java.util.Optional;
@@ -72,6 +72,7 @@ public final class WorkQueue implements AutoCloseable {
         this.context = context;
         this.writer = new QueueWriter(context);
         this.dispatcher = new ItemDispatcher(context);
+        QueueGauges.add(context);
     }
 
     public static WorkQueue of(Session session, String name) {
@@ -86,6 +87,11 @@ public final class WorkQueue implements AutoCloseable {
      */
     public static WorkQueue of(Session session, String name, QueueOptions options) {
         return new WorkQueue(new QueueContext(session, new QueueKeys(name), options));
+    }
+
+    /** Returns a view of this queue whose items are objects. */
+    public <T> TypedQueue<T> withCodec(Codec<T> codec) {
+        return new TypedQueue<>(this, codec);
     }
 
     public void add(String value) {
@@ -118,7 +124,12 @@ public final class WorkQueue implements AutoCloseable {
 
     /** Completes on the network thread. */
     private CompletableFuture<Void> startAdding(QueueItem item, Duration timeout) {
-        return pending(timeout, deadline -> writer.add(item, deadline));
+        return pending(
+                timeout,
+                deadline -> context.telemetry()
+                        .send(
+                                item.value(),
+                                stored -> writer.add(new QueueItem(stored, item.priority(), item.delay()), deadline)));
     }
 
     /**
@@ -162,19 +173,7 @@ public final class WorkQueue implements AutoCloseable {
     }
 
     public QueueSizes sizes() {
-        QueueKeys keys = context.keys();
-        Txn counts = Txn.of(
-                Get.prefix(keys.itemsPrefix()).countOnly(),
-                Get.prefix(keys.claimsPrefix()).countOnly(),
-                Get.prefix(keys.delayedPrefix()).countOnly(),
-                Get.prefix(keys.deadPrefix()).countOnly());
-        TxnResult counted = context.client().kv().commit(counts);
-        long claimed = counted.get(1).count();
-        return new QueueSizes(
-                counted.get(0).count() - claimed,
-                claimed,
-                counted.get(2).count(),
-                counted.get(3).count());
+        return Futures.await(context::sizes);
     }
 
     /** Returns the dead-letter queue, which holds the items that have failed too many times. */
@@ -208,6 +207,10 @@ public final class WorkQueue implements AutoCloseable {
     /** Completes when the items are released that were claimed for cancelled polls. */
     CompletableFuture<Void> settled() {
         return dispatcher.settled();
+    }
+
+    Telemetry telemetry() {
+        return context.telemetry();
     }
 
     Session session() {

@@ -1,8 +1,11 @@
 package dev.pharos.recipes.queue;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.internal.Futures;
+import dev.pharos.recipes.internal.contention.SessionPositions;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
@@ -23,12 +26,16 @@ public final class WorkerPool implements AutoCloseable {
 
     private final WorkQueue queue;
     private final ItemHandler handler;
+    private final BackgroundTasks.Task task;
     private final List<QueueWorker> workers;
 
     WorkerPool(WorkQueue queue, int count, ItemHandler handler) {
         this.queue = queue;
         this.handler = handler;
         this.workers = Stream.generate(QueueWorker::new).limit(count).toList();
+        this.task = queue.session().client().background().newTask(() -> "the worker pool of " + queue);
+        whenDone(terminated(), (done, failure) -> task.close());
+        SessionPositions.of(queue.session());
         queue.session().addWorkers(this::closeAsync, terminated());
         workers.forEach(QueueWorker::takeNext);
     }
@@ -68,7 +75,6 @@ public final class WorkerPool implements AutoCloseable {
     private final class QueueWorker {
         private static final System.Logger LOG = System.getLogger(QueueWorker.class.getName());
         private static final Duration POLL_TIMEOUT = Duration.ofHours(1);
-        private static final int RETRY_DELAY_MILLIS = 1_000;
 
         private final Executor thread = queue.session().client().dispatcher().serialExecutor();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -78,7 +84,7 @@ public final class WorkerPool implements AutoCloseable {
         private boolean hasFailed;
 
         void takeNext() {
-            CompletableFuture<Optional<ClaimedItem>> next = queue.pollAsync(POLL_TIMEOUT);
+            CompletableFuture<Optional<ClaimedItem>> next = queue.pollAsync(hasFailed ? Duration.ZERO : POLL_TIMEOUT);
             polling = next;
             if (stopped) {
                 next.cancel(false);
@@ -102,49 +108,34 @@ public final class WorkerPool implements AutoCloseable {
                 ended.complete(null);
             } else if (failure == null) {
                 hasFailed = false;
+                task.succeeded();
                 takeNext();
             } else if (queue.session().isEnded()) {
+                LOG.log(Level.WARNING, "a worker of {0} has stopped, because its session has ended", queue);
                 ended.completeExceptionally(failure);
             } else {
-                LOG.log(
-                        hasFailed ? Level.DEBUG : Level.WARNING,
-                        "cannot claim an item from " + queue + "; the worker retries every second",
-                        failure);
                 hasFailed = true;
-                CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS, thread)
-                        .execute(this::takeNext);
+                detach(task.retryAfter(failure).thenRunAsync(this::takeNext, thread));
             }
         }
 
         private void process(ClaimedItem claim) {
             try (claim) {
-                String failure = handle(claim);
+                handling = Thread.currentThread();
+                Optional<Throwable> failure = queue.telemetry().process(claim.headers(), () -> handler.handle(claim));
+                handling = null;
+                failure.ifPresent(thrown -> LOG.log(Level.WARNING, "the handler failed for " + claim, thrown));
                 if (!claim.isEnded()) {
-                    if (failure == null) {
-                        claim.ack();
-                    } else {
-                        claim.fail(failure);
-                    }
+                    failure.map(Throwable::toString).ifPresentOrElse(claim::fail, claim::ack);
                 }
-            } catch (RuntimeException notAcknowledged) {
+            } catch (RuntimeException failure) {
                 LOG.log(
                         Level.WARNING,
-                        "an item was processed but could not be acknowledged; it will be processed again",
-                        notAcknowledged);
-            }
-        }
-
-        /** Returns the reason of a failure, or null. */
-        // Whatever a handler throws is a failure of its item, not of the worker.
-        private @Nullable String handle(ClaimedItem claim) {
-            handling = Thread.currentThread();
-            try {
-                handler.handle(claim);
-                return null;
-            } catch (Throwable failure) {
-                return failure.toString();
-            } finally {
-                handling = null;
+                        claim + " was processed but not acknowledged; it will be processed again",
+                        failure);
+                if (!(failure instanceof ClaimLostException)) {
+                    throw failure;
+                }
             }
         }
     }

@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
@@ -16,7 +17,6 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchBatch.Origin;
@@ -24,10 +24,8 @@ import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
-import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.wire.Internal;
-import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -55,9 +53,8 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe. At most one write is in flight at a time.
  */
 public final class PersistentKey implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(PersistentKey.class.getName());
+
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
     private final Session session;
     private final Client client;
@@ -71,7 +68,7 @@ public final class PersistentKey implements AutoCloseable {
 
     private final Watcher watcher;
     private final Subscription leaseSubscription;
-    private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
+    private final BackgroundTasks.Task task;
 
     /** The backoff after a failed write; ends at once when there is something new to write. */
     private CompletableFuture<Void> delay = CompletableFuture.completedFuture(null);
@@ -84,9 +81,6 @@ public final class PersistentKey implements AutoCloseable {
 
     /** Whether a write, or the backoff after one, is under way. */
     private boolean writing;
-
-    /** Why the servers rejected the last write. */
-    private Optional<String> writeRejection = Optional.empty();
 
     private volatile Runnable rejectionListener = () -> {};
     private boolean hasSnapshot;
@@ -103,6 +97,8 @@ public final class PersistentKey implements AutoCloseable {
         this.session = session;
         this.client = session.client();
         this.tracker = tracker;
+        this.task = client.background().newTask(() -> "the write of " + tracker.key.toUtf8());
+        detach(released.thenRun(task::close));
         this.fence = session.newFence(fencePrefix);
         this.value = value;
         this.callbacks = client.dispatcher().serialExecutor();
@@ -233,7 +229,7 @@ public final class PersistentKey implements AutoCloseable {
     public synchronized Optional<String> rejection() {
         return lease == null
                 ? session.rejection()
-                : writeRejection.filter(reason -> state == PersistentKeyState.PENDING);
+                : task.rejection().map(Throwable::getMessage).filter(reason -> state == PersistentKeyState.PENDING);
     }
 
     /**
@@ -244,26 +240,6 @@ public final class PersistentKey implements AutoCloseable {
     @Internal
     public void onRejectionChange(Runnable listener) {
         rejectionListener = listener;
-    }
-
-    private void noteOutcome(@Nullable Throwable failure) {
-        Optional<String> rejection = Optional.ofNullable(failure)
-                .map(CompletionCause::of)
-                .filter(cause -> cause instanceof CallFailedException call && call.isRejection())
-                .map(Throwable::getMessage);
-        if (rejection.isPresent() != writeRejection.isPresent()) {
-            if (rejection.isPresent()) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "the cluster rejected the write of {0}, retrying: {1}",
-                        tracker.key.toUtf8(),
-                        rejection.get());
-            } else if (failure == null) {
-                LOG.log(System.Logger.Level.INFO, "the cluster accepts writes of {0} again", tracker.key.toUtf8());
-            }
-            callbacks.execute(() -> rejectionListener.run());
-        }
-        writeRejection = rejection;
     }
 
     /** The lease may already report its loss before the listener is called. */
@@ -322,7 +298,7 @@ public final class PersistentKey implements AutoCloseable {
 
     /** A new write may succeed although the last one failed. */
     private void writeNow() {
-        backoff.reset();
+
         delay.complete(null);
         write();
     }
@@ -346,15 +322,19 @@ public final class PersistentKey implements AutoCloseable {
         writing = true;
         whenDone(client.dispatcher().dispatch(fence.send(current.id(), txn)), (result, failure) -> {
             synchronized (this) {
-                noteOutcome(failure);
+                boolean wasRejected = task.rejection().isPresent();
                 if (failure == null) {
+                    task.succeeded();
                     then.accept(result);
                     writeNext();
                 } else {
                     needsDeletion = state == PersistentKeyState.CLOSED;
-                    delay = backoff.after(failure);
+                    delay = task.retryAfter(failure);
                     detach(delay.thenRunAsync(
                             this::writeNext, client.dispatcher().serialExecutor()));
+                }
+                if (wasRejected != task.rejection().isPresent()) {
+                    callbacks.execute(() -> rejectionListener.run());
                 }
             }
         });
@@ -407,7 +387,7 @@ public final class PersistentKey implements AutoCloseable {
                         .isEmpty()) {
                     onRestored();
                 }
-            } else if (CompletionCause.of(failure) instanceof CallFailedException call && call.isTransient()) {
+            } else if (!BackgroundTasks.isClientClosed(failure)) {
                 runSoon(this::verify);
             }
         });

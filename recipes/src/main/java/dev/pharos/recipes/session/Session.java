@@ -4,23 +4,21 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.Attachments;
+import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
-import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CompletionCause;
-import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -59,20 +57,19 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe.
  */
 public final class Session implements AutoCloseable {
+
     private static final System.Logger LOG = System.getLogger(Session.class.getName());
-    private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
     private final Client client;
-    private final Map<Bytes, CompletableFuture<?>> lastScans = new ConcurrentHashMap<>();
-    private final Set<Supplier<CompletableFuture<?>>> workerStops = ConcurrentHashMap.newKeySet();
+    private final Attachments attachments = new Attachments();
+    private final Map<Supplier<CompletableFuture<?>>, CompletableFuture<?>> workerStops = new ConcurrentHashMap<>();
     private final Duration ttl;
     private final OnLoss onLoss;
     private final Executor callbacks;
     private final WriteFence.Context fences;
     private final List<SessionListener> listeners = new ArrayList<>();
 
-    /** The backoff after failed lease requests. Only the current request uses it. */
-    private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
+    private final BackgroundTasks.Task task;
 
     private CompletableFuture<KeepAliveLease> lease = new CompletableFuture<>();
 
@@ -108,6 +105,7 @@ public final class Session implements AutoCloseable {
         this.client = client;
         this.ttl = ttl;
         this.onLoss = onLoss;
+        this.task = client.background().newTask(() -> "the lease of a session");
         this.callbacks = client.dispatcher().serialExecutor();
         this.fences = new WriteFence.Context(client, 0, this::reportLoss);
     }
@@ -221,26 +219,13 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Lets the waiters that a member has rejected scan their queue one at a time.
+     * Returns the state that the recipes keep for this session.
      *
-     * @param ended the caller must complete this future after its scan
-     * @return completes when all earlier scans have ended
      * @hidden
      */
     @Internal
-    public CompletableFuture<?> enqueueScan(Bytes queue, CompletableFuture<?> ended) {
-        CompletableFuture<Void> own = new CompletableFuture<>();
-        CompletableFuture<?> earlier =
-                Objects.requireNonNullElse(lastScans.put(queue, own), CompletableFuture.completedFuture(null));
-        // The executor keeps a long chain of cancelled waiters from overflowing the stack.
-        whenDone(
-                CompletableFuture.allOf(earlier, ended),
-                (done, failure) -> {
-                    lastScans.remove(queue, own);
-                    own.complete(null);
-                },
-                client.dispatcher().serialExecutor());
-        return earlier.copy();
+    public Attachments attachments() {
+        return attachments;
     }
 
     /**
@@ -250,8 +235,8 @@ public final class Session implements AutoCloseable {
      */
     @Internal
     public void addWorkers(Supplier<CompletableFuture<?>> stop, CompletableFuture<?> ended) {
-        workerStops.add(stop);
-        whenDone(ended, (done, failure) -> workerStops.remove(stop));
+        var unused = workerStops.put(stop, ended);
+        whenDone(ended, (done, failure) -> workerStops.keySet().remove(stop));
     }
 
     /**
@@ -261,7 +246,19 @@ public final class Session implements AutoCloseable {
      */
     @Internal
     public CompletableFuture<Void> stopWorkers() {
-        return CompletableFuture.allOf(workerStops.stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(workerStops.entrySet().stream()
+                .map(work -> CompletableFuture.allOf(work.getKey().get(), work.getValue()))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /**
+     * Returns whether registered work is still running.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean hasWorkers() {
+        return workerStops.values().stream().anyMatch(ended -> !ended.isDone());
     }
 
     /** A write may learn of a loss seconds before the next renewal would. */
@@ -316,20 +313,6 @@ public final class Session implements AutoCloseable {
         return () -> removeListener(listener);
     }
 
-    /**
-     * Like {@link #addListener(SessionListener)}, but doesn't call the listener for the given lease.
-     *
-     * @hidden
-     */
-    @Internal
-    public synchronized Subscription addListener(SessionListener listener, KeepAliveLease known) {
-        if (current() != known) {
-            return addListener(listener);
-        }
-        listeners.add(listener);
-        return () -> removeListener(listener);
-    }
-
     private synchronized void removeListener(SessionListener listener) {
         listeners.remove(listener);
     }
@@ -350,7 +333,7 @@ public final class Session implements AutoCloseable {
                 resumable = 0;
                 requestLease();
             } else if (failure == null) {
-                backoff.reset();
+                task.succeeded();
                 onGranted(granted);
             } else if (CompletionCause.of(failure) instanceof CallFailedException call && call.isClientClosed()) {
                 close();
@@ -361,8 +344,7 @@ public final class Session implements AutoCloseable {
                 requestLease();
             } else if (!isClosed()) {
                 onRequestFailed(CompletionCause.of(failure));
-                detach(backoff.after(failure)
-                        .thenRunAsync(this::requestLease, client.dispatcher().serialExecutor()));
+                detach(task.retryAfter(failure).thenRun(this::requestLease));
             }
         });
     }
@@ -380,12 +362,7 @@ public final class Session implements AutoCloseable {
     private void onRequestFailed(Throwable cause) {
         SessionLostException reason =
                 new SessionLostException("the session has no lease: " + cause.getMessage(), cause);
-        if (isRejection(reason) && rejection().isEmpty()) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "the cluster rejected a lease request, retrying: {0}",
-                    cause.getMessage());
-        }
+
         CompletableFuture<KeepAliveLease> failed;
         synchronized (this) {
             requestFailure = reason;
@@ -473,6 +450,11 @@ public final class Session implements AutoCloseable {
                 notifyListeners(SessionListener::onSessionEnded);
             }
         }
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "a session has lost its lease {0}, with its locks and keys: {1}",
+                Long.toHexString(lostLease.id()),
+                reason.description());
         if (recovering) {
             resumable = onLoss == OnLoss.RESUME && reason == LeaseLossReason.NOT_RENEWED_IN_TIME ? lostLease.id() : 0;
             resumableTtl = lostLease.ttl();
@@ -499,6 +481,7 @@ public final class Session implements AutoCloseable {
                 return;
             }
             closed = true;
+            task.close();
             toRevoke = held;
             held = null;
             last = lease;

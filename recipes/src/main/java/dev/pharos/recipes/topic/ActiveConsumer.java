@@ -15,9 +15,11 @@ import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
+import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.wire.value.Bytes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * The active consumer of a group: consumes from the group's offset on, as long as it holds the first position in the
@@ -121,11 +123,14 @@ final class ActiveConsumer {
                     .then(Put.of(key, Bytes.fromUtf8(Long.toString(offset))))
                     .otherwise(Get.key(key));
         }
+        // A member that is leaving must not block its group.
+        BooleanSupplier isRecent = Timeouts.notExpired(QueuePosition.RELEASE_TIMEOUT);
         Txn guarded = Txn.when(position.guard()).then(write);
         whenDone(
-                RetryingCall.start(
+                RetryingCall.inBackground(
                         storage.client(),
-                        () -> !position.remaining().isZero(),
+                        () -> "the write of " + key.toUtf8(),
+                        () -> !position.isLost() && (!result.isDone() || isRecent.getAsBoolean()),
                         () -> storage.kv().commit(guarded)),
                 (response, failure) -> {
                     if (failure == null && isStored(response, offset)) {

@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
@@ -15,6 +16,7 @@ import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.recipes.Codec;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.retry.RetryingCall;
@@ -23,6 +25,7 @@ import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.recipes.topic.Topic.TopicStats.MessageCounts;
 import dev.pharos.recipes.topic.TopicStorage.Segment;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +36,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,7 +106,12 @@ public final class Topic {
         if (SegmentRotator.isDue()) {
             detach(rotator.rotate());
         }
-        return append(value);
+        return storage.telemetry().send(value, this::append);
+    }
+
+    /** Returns a view of this topic whose messages are objects. */
+    public <T> TypedTopic<T> withCodec(Codec<T> codec) {
+        return new TypedTopic<>(this, codec);
     }
 
     /**
@@ -126,13 +134,30 @@ public final class Topic {
      * @param session the session of this member. If the session loses its lease, another member takes over
      */
     public Subscription subscribe(Session session, String group, TopicListener listener) {
+        Futures.await(createGroup(group));
+        return new GroupMember(session, group, listener, true).start();
+    }
+
+    /**
+     * Like {@link #subscribe(Session, String, TopicListener)}, but creates the group in the background, so that an
+     * application can start during an outage.
+     *
+     * @return stops the member, and completes when its listener has returned
+     * @hidden
+     */
+    @Internal
+    public Supplier<CompletableFuture<?>> join(Session session, String group, TopicListener listener) {
+        return new GroupMember(session, group, listener, false).start()::stop;
+    }
+
+    private CompletableFuture<?> createGroup(String group) {
         Bytes offsetKey = Bytes.fromUtf8(keys.groupKey(group));
-        Txn creation = Txn.when(Compare.absent(offsetKey))
-                .then(Put.of(offsetKey, TopicKeys.manualOffset(offsetBefore(StartPosition.EARLIEST))));
-        Futures.await(storage.commitWithRetries(creation));
-        GroupMember member = new GroupMember(session, group, listener);
-        member.join();
-        return member;
+        return storage.commitWithRetries(Txn.of(Get.key(keys.deletedKey())))
+                .thenCompose(read -> storage.commitWithRetries(Txn.when(Compare.absent(offsetKey))
+                        .then(Put.of(
+                                offsetKey,
+                                TopicKeys.manualOffset(
+                                        TopicStorage.lastDeleted(read.value().get(0)))))));
     }
 
     /** The offset after which messages are to be delivered. */
@@ -330,36 +355,57 @@ public final class Topic {
      * position enters the queue again.
      */
     private final class GroupMember implements Subscription {
-        private static final long RETRY_DELAY_MILLIS = 500;
 
         private final Session session;
         private final String group;
         private final TopicListener listener;
         private final Executor thread;
+        private final BackgroundTasks.Task task;
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        private volatile boolean hasGroup;
+        /** Completes when the listener has returned, and its offset is stored. */
+        private volatile CompletableFuture<?> consuming = CompletableFuture.completedFuture(null);
 
         /** Set before {@code closed} is read, so that a concurrent close either sees it or is seen. */
         private volatile Runnable stopAction = () -> {};
 
         private volatile boolean closed;
 
-        GroupMember(Session session, String group, TopicListener listener) {
+        GroupMember(Session session, String group, TopicListener listener, boolean hasGroup) {
+            this.hasGroup = hasGroup;
+            this.task = session.client().background().newTask(() -> "the group " + group + " of " + Topic.this);
             this.session = session;
             this.group = group;
             this.listener = listener;
             this.thread = session.client().dispatcher().serialExecutor();
         }
 
-        void join() {
+        GroupMember start() {
+            join();
+            session.addWorkers(this::stop, ended);
+            return this;
+        }
+
+        private void join() {
+            if (!hasGroup) {
+                whenDone(
+                        createGroup(group).thenRun(() -> hasGroup = true),
+                        (done, failure) -> afterConsuming(failure),
+                        thread);
+                return;
+            }
             CompletableFuture<QueuePosition> position =
-                    ContenderQueue.of(session, keys.memberQueue(group)).enter("");
+                    ContenderQueue.of(session, keys.memberQueue(group)).enter("", task::succeeded);
             setStopAction(() -> position.cancel(false));
             whenDone(position.thenCompose(this::consume), (done, failure) -> afterConsuming(failure), thread);
         }
 
         private CompletableFuture<Void> consume(QueuePosition position) {
             ActiveConsumer consumer = new ActiveConsumer(storage, group, position, listener);
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            consuming = done;
             setStopAction(consumer::stop);
-            return consumer.start();
+            return consumer.start().whenComplete((stopped, failure) -> done.complete(null));
         }
 
         private void setStopAction(Runnable action) {
@@ -375,19 +421,24 @@ public final class Topic {
             }
             if (failure == null) {
                 join();
-            } else if (session.isTransient(failure)) {
-                CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS, thread)
-                        .execute(this::join);
+            } else if (!session.isEnded()) {
+                detach(task.retryAfter(failure).thenRunAsync(() -> afterConsuming(null), thread));
             } else {
-                closed = true;
+                close();
                 listener.onEnd(SessionLostException.causeOf(failure));
             }
         }
 
         @Override
         public void close() {
+            detach(stop());
+        }
+
+        CompletableFuture<?> stop() {
             closed = true;
+            task.close();
             stopAction.run();
+            return consuming.thenRun(() -> ended.complete(null));
         }
     }
 

@@ -3,10 +3,12 @@ package dev.pharos.recipes.topic;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Get.SortField;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
+import dev.pharos.client.metrics.RecipeMeter;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchBatch;
@@ -16,13 +18,16 @@ import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.internal.retry.RetryingCall;
+import dev.pharos.recipes.internal.telemetry.Envelope;
+import dev.pharos.recipes.internal.telemetry.Telemetry;
 import dev.pharos.recipes.topic.TopicStorage.Segment;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -40,14 +45,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicConsumer {
     private static final System.Logger LOG = System.getLogger(TopicConsumer.class.getName());
-    private static final long RETRY_DELAY_MILLIS = 500;
 
     private final TopicStorage storage;
     private final TopicListener listener;
     private final LongConsumer onDelivered;
-    private final Consumer<Throwable> onRejected;
+    private final Consumer<Throwable> onEnd;
     private final TopicPageReader reader;
     private final Executor thread;
+    private final BackgroundTasks.Task deliveries;
 
     /** The offset of the last delivered message; owned by the current read or watch. */
     private volatile long offset;
@@ -62,14 +67,16 @@ final class TopicConsumer {
      * Creates a consumer, which does nothing before {@link #start}.
      *
      * @param onDelivered called with the offset up to which everything was delivered
-     * @param onRejected called with the reason if the servers reject a request
+     * @param onEnd called with the reason if the consumer cannot continue
      */
-    TopicConsumer(
-            TopicStorage storage, TopicListener listener, LongConsumer onDelivered, Consumer<Throwable> onRejected) {
+    TopicConsumer(TopicStorage storage, TopicListener listener, LongConsumer onDelivered, Consumer<Throwable> onEnd) {
         this.storage = storage;
         this.listener = listener;
+        this.deliveries = storage.client()
+                .background()
+                .newTask(() -> "a listener of the topic " + storage.keys().name());
         this.onDelivered = onDelivered;
-        this.onRejected = onRejected;
+        this.onEnd = onEnd;
         this.reader = new TopicPageReader();
         this.thread = storage.client().dispatcher().serialExecutor();
     }
@@ -84,7 +91,11 @@ final class TopicConsumer {
             return;
         }
         whenDone(
-                RetryingCall.start(storage.client(), () -> !stopped, () -> reader.readAfter(offset)),
+                RetryingCall.inBackground(
+                        storage.client(),
+                        () -> "the subscription to " + storage.keys().name(),
+                        () -> !stopped,
+                        () -> reader.readAfter(offset)),
                 (response, failure) -> {
                     if (failure == null) {
                         process(response.value());
@@ -98,7 +109,7 @@ final class TopicConsumer {
     private void fail(Throwable reason) {
         if (!stopped) {
             detach(stop());
-            onRejected.accept(reason);
+            onEnd.accept(reason);
         }
     }
 
@@ -114,44 +125,54 @@ final class TopicConsumer {
             }
             return;
         }
-        page.gap().ifPresent(this::deliver);
-        if (deliver(page.messages())) {
+        if (page.gap().map(this::deliver).orElseGet(() -> deliver(page.messages()))) {
             read();
-        } else {
-            readLater();
         }
     }
 
-    private void readLater() {
-        CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS, thread)
-                .execute(this::read);
-    }
-
-    private void deliver(OffsetGap gap) {
-        listener.onGap(gap);
-        delivered(gap.last());
+    private boolean deliver(OffsetGap gap) {
+        LOG.log(
+                Level.WARNING,
+                "messages of the topic {0} were deleted before they were delivered: {1}",
+                storage.keys().name(),
+                gap);
+        return deliver(gap.last(), Map.of(), () -> listener.onGap(gap));
     }
 
     /** Returns whether the listener accepted all messages. */
     private boolean deliver(List<TopicMessage> messages) {
+        for (TopicMessage stored : messages) {
+            Envelope envelope = Envelope.decode(stored.value());
+            if (!deliver(
+                    stored.offset(),
+                    envelope.headers(),
+                    () -> listener.onMessage(new TopicMessage(stored.offset(), envelope.value())))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** After a failure, the consumer reads again later. */
+    private boolean deliver(long last, Map<String, String> headers, Telemetry.Handler call) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         delivery = done;
         try {
-            for (TopicMessage message : messages) {
-                if (stopped) {
-                    return false;
-                }
-                listener.onMessage(message);
-                delivered(message.offset());
+            if (stopped) {
+                return false;
             }
+            Optional<Throwable> failure = storage.telemetry().process(headers, call);
+            if (failure.isPresent()) {
+                storage.telemetry().record(RecipeMeter.TOPIC_FAILURES, 1);
+                detach(deliveries
+                        .retryAfter(new ExecutionException(
+                                "at offset " + last + ", it threw " + failure.get(), failure.get()))
+                        .thenRunAsync(this::read, thread));
+                return false;
+            }
+            deliveries.succeeded();
+            delivered(last);
             return true;
-        } catch (Exception failure) {
-            LOG.log(
-                    Level.WARNING,
-                    "a listener of topic " + storage.keys().name()
-                            + " threw an exception; the message will be redelivered",
-                    failure);
-            return false;
         } finally {
             done.complete(null);
         }
@@ -165,6 +186,7 @@ final class TopicConsumer {
     /** Stops calling the listener. Completes when the current call has returned. */
     CompletableFuture<Void> stop() {
         stopped = true;
+        deliveries.close();
         MessageWatch current = watch;
         if (current != null) {
             current.end();
@@ -197,14 +219,12 @@ final class TopicConsumer {
                 thread.execute(TopicConsumer.this::read);
             } else if (!deliver(messages)) {
                 end();
-                readLater();
             }
         }
 
         @Override
         public void onEnd(CallFailedException reason) {
-            end();
-            readLater();
+            fail(reason);
         }
 
         void end() {

@@ -16,7 +16,7 @@ public interface TopicListener {
     default void onGap(OffsetGap gap) {}
 
     /**
-     * Called when the subscription ends because the servers reject its requests or the session has ended. This method
+     * Called when the subscription ends because the client is closed or the session has ended. This method
      * is not called after the subscription is closed.
      */
     default void onEnd(Throwable reason) {}

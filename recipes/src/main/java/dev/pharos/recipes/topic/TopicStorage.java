@@ -13,6 +13,7 @@ import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.internal.retry.Timeouts;
+import dev.pharos.recipes.internal.telemetry.Telemetry;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
@@ -81,5 +82,9 @@ record TopicStorage(Client client, TopicKeys keys) {
         return response.first()
                 .map(pair -> TopicRetention.parse(pair.value().toUtf8()))
                 .orElse(TopicRetention.defaults());
+    }
+
+    Telemetry telemetry() {
+        return new Telemetry(client, keys.name());
     }
 }

@@ -3,6 +3,7 @@ package dev.pharos.recipes.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
@@ -19,8 +20,10 @@ import dev.pharos.testservers.ServerKind;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -196,36 +199,18 @@ final class DistributedLockTest extends SharedServerTestBase {
     }
 
     @Test
-    void a_lock_without_a_session_opens_one_for_each_handle() throws InterruptedException {
-        DistributedLock sessionless = DistributedLock.of(client, "lock");
-        LockHandle handle = sessionless.acquire(LONG);
-        long lease = keys.list().get(0).lease();
-        assertThat(lease).isNotEqualTo(session.lease().id());
-        assertThat(client.leases().find(lease).orElseThrow().ttl()).isEqualTo(Duration.ofSeconds(15));
-        handle.commit(Txn.of(Put.of("result", "1")));
-        assertThat(lock.tryAcquire()).isEmpty();
-        assertThat(sessionless.tryAcquire()).isEmpty();
-        handle.close();
-        lock.tryAcquire().orElseThrow().close();
-        Await.until(() -> client.leases().find(lease).isEmpty());
-        sessionless.tryAcquire().orElseThrow().close();
-    }
-
-    @Test
-    void a_lock_without_a_session_revokes_its_lease_when_the_caller_gives_up() throws InterruptedException {
-        try (LockHandle first = lock.acquireAsync().join()) {
-            CompletableFuture<LockHandle> waiting =
-                    DistributedLock.of(client, "lock").acquireAsync();
-            keys.awaitCount(2);
-            long lease = keys.list().stream()
-                    .filter(key -> key.createRevision() != first.fencingToken())
-                    .findAny()
-                    .orElseThrow()
-                    .lease();
-            waiting.cancel(false);
-            Await.until(() -> client.leases().find(lease).isEmpty());
-            assertThat(DistributedLock.of(client, "lock").tryAcquire(SHORT)).isEmpty();
+    void the_locks_of_a_client_share_a_session_that_ends_with_it() throws InterruptedException {
+        Set<Long> leases = new HashSet<>();
+        try (Client own = orders.connect()) {
+            for (int i = 0; i < 3; i++) {
+                LockHandle handle = DistributedLock.of(own, "lock").acquire(LONG);
+                leases.add(keys.list().get(0).lease());
+                assertThat(lock.tryAcquire()).isEmpty();
+                handle.close();
+            }
         }
+        assertThat(leases).hasSize(1);
+        Await.until(() -> client.leases().find(leases.iterator().next()).isEmpty());
     }
 
     @Test

@@ -96,7 +96,7 @@ final class DistributedReadWriteLockTest extends SharedServerTestBase {
             LockHandle writing = lock.writeLock().tryAcquire().orElseThrow();
             CompletableFuture<Void> lost = writing.lost();
             List<CompletableFuture<?>> writes = new ArrayList<>();
-            CompletableFuture<LockHandle> reading = writing.downgrade();
+            CompletableFuture<LockHandle> reading = lock.downgradeAsync(writing);
             while (writes.size() < 10) {
                 writes.add(writing.commitAsync(Txn.of(Put.of("written", "1"))).exceptionally(overtaken -> null));
             }

@@ -35,7 +35,7 @@ final class LockContentionTest {
                 Session session = Session.open(client, Duration.ofSeconds(60))) {
             PrefixKeys keys = new PrefixKeys(client, "crowd/");
             DistributedLock lock = DistributedLock.of(session, "crowd");
-            LockHandle first = lock.tryAcquire().orElseThrow();
+            client.kv().put("crowd/first", "");
             List<Long> order = Collections.synchronizedList(new ArrayList<>());
             List<CompletableFuture<LockHandle>> others =
                     Stream.generate(lock::acquireAsync).limit(OTHERS).toList();
@@ -48,7 +48,7 @@ final class LockContentionTest {
                         return handle.closeAsync();
                     }))
                     .toList();
-            first.close();
+            client.kv().delete("crowd/first");
             releases.forEach(CompletableFuture::join);
 
             ServerMetrics after = ServerMetrics.of(cluster);

@@ -97,6 +97,7 @@ public final class AdversarialProxy implements AutoCloseable {
     private final List<CompletableFuture<Response>> delivered = new ArrayList<>();
     private @Nullable Random faults;
     private int writesToHold;
+    private volatile @Nullable Status rejection;
     private long now;
     private int faultCount;
 
@@ -143,6 +144,12 @@ public final class AdversarialProxy implements AutoCloseable {
     /** Forwards new requests normally again. Requests that are held stay so until {@link #deliverAll}. */
     public synchronized void stopFaults() {
         faults = null;
+        rejection = null;
+    }
+
+    /** Rejects all unary calls until {@link #stopFaults}, as a revoked permission would. Leases are still renewed. */
+    public void rejectWith(Status status) {
+        rejection = status;
     }
 
     /** Holds the next write until {@link #deliverAll}. Each further call holds one more write. */
@@ -187,6 +194,11 @@ public final class AdversarialProxy implements AutoCloseable {
 
     /** Decides what happens to a unary request, and returns what its client sees. */
     private synchronized CompletableFuture<Response> handle(String method, ByteString request, Metadata headers) {
+        Status rejected = rejection;
+        if (rejected != null) {
+            faultCount++;
+            return CompletableFuture.completedFuture(new Response(rejected, ByteString.EMPTY));
+        }
         Supplier<CompletableFuture<Response>> delivery = () -> forward(method, request, headers);
         Random random = isTarget(method) ? faults : null;
         if (random != null) {

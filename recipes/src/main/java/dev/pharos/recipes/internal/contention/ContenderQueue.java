@@ -7,18 +7,21 @@ import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Get.SortField;
 import dev.pharos.client.kv.GetResult;
+import dev.pharos.client.kv.Operation;
+import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.QueueMembership;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -31,92 +34,104 @@ import java.util.concurrent.atomic.AtomicLong;
  * {@code a} and {@code a/b} are independent. The Go client also waits for those keys, which delays it but is safe.
  *
  * <p><b>Design.</b> The store has all state, and this object only describes the keys. Each call of {@link #enter}
- * starts a {@link Contender}, which writes the keys of a {@link QueuePosition} and counts the older keys in the same
- * transaction, so an uncontended call needs one request. Otherwise a Pharos member waits for the contender's turn, or
- * the contender watches its predecessor and then reads the queue again, because the predecessor may only have given up.
+ * starts a {@link QueuePosition}, which writes its keys and counts the older keys in the same transaction, so an
+ * uncontended call needs one request. Create revisions only grow, so no contender can overtake the first. A waiting
+ * contender uses no thread; only {@link WaitLimit} blocks.
  *
- * <pre>
- *   enter --key written--&gt; waits for its predecessor --it is gone--&gt; QueuePosition --release--&gt; gone
- *     |                       |
- *     +-----------------------+--cancelled, failed, session lost--&gt; deletes its key --&gt; gone
- * </pre>
- *
- * <p>Create revisions only grow, so no other contender can overtake the first. A key that is left behind would block
- * all contenders, so keys are bound to the session's lease, written through a {@link WriteFence}, and deleted with
- * retries. A waiting contender uses no thread; only {@link WaitLimit} blocks.
- *
- * <p>Immutable and thread-safe.
+ * @param membership the keys that contenders wait for
+ * @param keyPrefixes a contender writes one key under each, all at one revision
+ * @param safetyMargin a position is lost this long before its lease expires
  */
-public final class ContenderQueue {
+public record ContenderQueue(
+        Session session,
+        String name,
+        Kind kind,
+        QueueMembership membership,
+        List<String> keyPrefixes,
+        Optional<Admission> admission,
+        Duration safetyMargin) {
     /** A process may have several contenders with the same lease; the number keeps their keys apart. */
     private static final AtomicLong LAST_NUMBER = new AtomicLong();
 
-    private static final List<Bytes> DIRECT_KEYS = List.of(Bytes.EMPTY);
-    private static final List<Bytes> LOCK_KEYS = List.of(Bytes.EMPTY, Bytes.fromUtf8("read"), Bytes.fromUtf8("write"));
-
-    private final Session session;
-    private final QueueMembership membership;
-    private final List<String> keyPrefixes;
-    private final String fencePrefix;
-    private final boolean isAdvisory;
-
-    private ContenderQueue(
-            Session session,
-            QueueMembership membership,
-            List<String> keyPrefixes,
-            String fencePrefix,
-            boolean isAdvisory) {
-        this.session = session;
-        this.membership = membership;
-        this.keyPrefixes = keyPrefixes;
-        this.fencePrefix = fencePrefix;
-        this.isAdvisory = isAdvisory;
+    /** What the positions stand for. */
+    public enum Kind {
+        LOCK,
+        ELECTION,
+        /** A recipe orders its own work with the queue. */
+        INTERNAL
     }
 
-    /** The queue with this name. Its keys are {@code NAME/LEASE.NUMBER}, the lease in hexadecimal digits. */
-    public static ContenderQueue of(Session session, String name) {
+    /** A further condition for holding a position, such as free permits. */
+    public interface Admission {
+        /** Completes with empty if the position is admitted. Called when it is first, or has reached its limit. */
+        CompletableFuture<Optional<QueuePosition.Blocker>> tryAdmit(QueuePosition position);
+    }
+
+    /** Returns the queue with this name. Its keys are {@code NAME/LEASE.NUMBER}, the lease in hexadecimal digits. */
+    public static ContenderQueue of(Session session, String name, Kind kind) {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("the name must not be empty");
         }
-        // A fence key under the name itself would block etcd's own clients.
-        String siblingPrefix = name + ".fence/";
         return new ContenderQueue(
                 session,
-                new QueueMembership(Bytes.fromUtf8(name), DIRECT_KEYS),
+                name,
+                kind,
+                new QueueMembership(Bytes.fromUtf8(name), List.of(Bytes.EMPTY)),
                 List.of(name + "/"),
-                siblingPrefix,
-                false);
+                Optional.empty(),
+                Duration.ZERO);
     }
 
-    /** Returns a queue whose contenders write one key under each of these prefixes, all at one revision. */
+    public static ContenderQueue of(Session session, String name) {
+        return of(session, name, Kind.INTERNAL);
+    }
+
     public ContenderQueue writing(String... prefixes) {
-        return new ContenderQueue(session, membership, List.of(prefixes), fencePrefix, isAdvisory);
-    }
-
-    /** Returns a queue whose contenders wait for the keys under {@code NAME/PART/}, instead of under {@code NAME/}. */
-    public ContenderQueue waitingFor(String part) {
-        QueueMembership others = new QueueMembership(prefix().concat(Bytes.fromUtf8(part)), DIRECT_KEYS);
-        return new ContenderQueue(session, others, keyPrefixes, fencePrefix, isAdvisory);
-    }
-
-    /** Returns a queue whose contenders also wait for the readers and writers of the lock with the same name. */
-    public ContenderQueue exclusive() {
-        QueueMembership all = new QueueMembership(membership.name(), LOCK_KEYS);
-        return new ContenderQueue(session, all, keyPrefixes, fencePrefix, isAdvisory);
+        return new ContenderQueue(session, name, kind, membership, List.of(prefixes), admission, safetyMargin);
     }
 
     /**
-     * Returns a queue that only orders the waiting. A contender whose {@link WaitLimit} is reached gets its position
-     * although it isn't first, and the caller decides whether it may proceed.
+     * Returns a queue whose contenders wait for the keys under {@code ROOT/}, and those under each {@code ROOT/PART/}.
      */
-    public ContenderQueue advisory() {
-        return new ContenderQueue(session, membership, keyPrefixes, fencePrefix, true);
+    public ContenderQueue waitingFor(String root, String... parts) {
+        List<Bytes> all = new ArrayList<>(List.of(Bytes.EMPTY));
+        for (String part : parts) {
+            all.add(Bytes.fromUtf8(part));
+        }
+        return new ContenderQueue(
+                session,
+                name,
+                kind,
+                new QueueMembership(Bytes.fromUtf8(root), all),
+                keyPrefixes,
+                admission,
+                safetyMargin);
+    }
+
+    public ContenderQueue withAdmission(Admission rule) {
+        return new ContenderQueue(session, name, kind, membership, keyPrefixes, Optional.of(rule), safetyMargin);
+    }
+
+    /** The margin may be at most half of the session's TTL, because leases are renewed every third of it */
+    public ContenderQueue withSafetyMargin(Duration margin) {
+        if (margin.isNegative() || margin.multipliedBy(2).compareTo(session.ttl()) > 0) {
+            throw new IllegalArgumentException("the safety margin must be between 0 and half of the session's TTL of "
+                    + session.ttl() + ", not " + margin);
+        }
+        return new ContenderQueue(session, name, kind, membership, keyPrefixes, admission, margin);
     }
 
     /** Enters the queue and waits indefinitely; see {@link #enter(String, WaitLimit)}. */
     public CompletableFuture<QueuePosition> enter(String value) {
+        return enter(value, () -> {});
+    }
+
+    /** Like {@link #enter(String)}; see {@link WaitLimit#onEntered}. */
+    public CompletableFuture<QueuePosition> enter(String value, Runnable onEntered) {
         return ReleasingFutures.map(
-                enter(value, WaitLimit.none()), Optional::orElseThrow, unwanted -> detach(unwanted.release()));
+                enter(value, WaitLimit.none().onEntered(onEntered)),
+                Optional::orElseThrow,
+                unwanted -> detach(unwanted.release()));
     }
 
     /**
@@ -136,6 +151,53 @@ public final class ContenderQueue {
     /** @param mayRestart whether to try the next lease if the current one turns out to be lost */
     private void enter(
             String value, WaitLimit limit, CompletableFuture<Optional<QueuePosition>> result, boolean mayRestart) {
+        Executor executor = limit.thread().isPresent()
+                ? Runnable::run
+                : session.client().dispatcher().serialExecutor();
+        CompletableFuture<Void> gate = SessionPositions.of(session).gate(kind, limit);
+        if (!gate.isDone()) {
+
+            detach(gate.thenRun(() -> enter(value, limit, result, mayRestart)));
+            return;
+        }
+        whenDone(awaitLease(limit, result), (lease, noLease) -> {
+            if (noLease != null) {
+                result.completeExceptionally(SessionLostException.causeOf(noLease));
+            } else if (!result.isDone()) {
+                String id = Long.toHexString(lease.id()) + "." + LAST_NUMBER.incrementAndGet();
+                QueuePosition position = new QueuePosition(
+                        this,
+                        lease,
+                        keyPrefixes.stream().map(prefix -> prefix + id).toList(),
+                        limit);
+                CompletableFuture<Optional<QueuePosition>> turn = position.enter(value);
+                whenDone(result, (held, failure) -> {
+                    if (failure != null) {
+                        turn.cancel(false);
+                        detach(position.release());
+                    }
+                });
+                whenDone(
+                        turn,
+                        (held, failure) -> {
+                            if (failure == null) {
+                                result.complete(held);
+                            } else if (failure instanceof SessionPositions.EvictedException
+                                    || (failure instanceof SessionLostException
+                                            && position.revision() == 0
+                                            && mayRestart
+                                            && !session.isEnded())) {
+                                enter(value, limit, result, false);
+                            } else {
+                                result.completeExceptionally(failure);
+                            }
+                        },
+                        executor);
+            }
+        });
+    }
+
+    private CompletableFuture<KeepAliveLease> awaitLease(WaitLimit limit, CompletableFuture<?> result) {
         CompletableFuture<KeepAliveLease> lease = session.leaseAsync();
         if (!lease.isDone()) {
             whenDone(result, (position, failure) -> lease.cancel(false));
@@ -150,26 +212,7 @@ public final class ContenderQueue {
                         .execute(stopWaiting);
             }
         }
-        whenDone(lease, (granted, failure) -> {
-            if (failure != null) {
-                result.completeExceptionally(SessionLostException.causeOf(failure));
-            } else if (!result.isDone()) {
-                new Contender(this, newPosition(granted), limit, result).start(value, lost -> {
-                    if (mayRestart && !session.isEnded()) {
-                        enter(value, limit, result, false);
-                    } else {
-                        result.completeExceptionally(lost);
-                    }
-                });
-            }
-        });
-    }
-
-    private QueuePosition newPosition(KeepAliveLease lease) {
-        String name = Long.toHexString(lease.id()) + "." + LAST_NUMBER.incrementAndGet();
-        List<String> keys = new ArrayList<>(keyPrefixes.size());
-        keyPrefixes.forEach(prefix -> keys.add(prefix + name));
-        return QueuePosition.create(session, lease, keys, session.newFence(fencePrefix));
+        return lease;
     }
 
     /** The first contender. */
@@ -202,24 +245,24 @@ public final class ContenderQueue {
         return membership.prefix();
     }
 
-    public Session session() {
-        return session;
-    }
-
-    boolean isAdvisory() {
-        return isAdvisory;
-    }
-
-    CompletableFuture<?> awaitTurn(String key, long createRevision) {
-        return session.client().awaitTurn(membership, key, createRevision);
-    }
-
     Compare isEmpty() {
         return Compare.absent(prefix()).forAll(KeyRange.prefix(prefix()));
     }
 
-    Get count() {
-        return Get.prefix(prefix()).countOnly();
+    /**
+     * Reads what an entry needs to know about the older keys. Readers do not wait for each other, so they are counted.
+     */
+    Operation[] readOlder() {
+        Get all = session.client().supportsExtensions() ? Get.prefix(prefix()).countOnly() : getLast();
+        return isShared() ? new Operation[] {all, Get.prefix(keyPrefixes.get(0)).countOnly()} : new Operation[] {all};
+    }
+
+    long countOlder(TxnResult entry) {
+        return entry.get(0).count() - (isShared() ? entry.get(1).count() : 0);
+    }
+
+    private boolean isShared() {
+        return keyPrefixes.size() == 1 && !membership.contains(Bytes.fromUtf8(keyPrefixes.get(0)));
     }
 
     private Get getAll() {

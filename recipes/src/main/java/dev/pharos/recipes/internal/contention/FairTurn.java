@@ -114,10 +114,8 @@ public final class FairTurn {
 
     private CompletableFuture<Void> leaveQueues() {
         CompletableFuture<?>[] releases =
-                positions.stream().map(QueuePosition::releaseEarly).toArray(CompletableFuture[]::new);
+                positions.stream().map(QueuePosition::release).toArray(CompletableFuture[]::new);
         positions.clear();
-        return CompletableFuture.allOf(releases)
-                .exceptionally(endsWithTheLease -> null)
-                .completeOnTimeout(null, TTL.toNanos(), TimeUnit.NANOSECONDS);
+        return CompletableFuture.allOf(releases).completeOnTimeout(null, TTL.toNanos(), TimeUnit.NANOSECONDS);
     }
 }

@@ -35,32 +35,4 @@ public final class ReleasingFutures {
         whenDone(mapped, (ignored, failure) -> future.cancel(false));
         return mapped;
     }
-
-    /**
-     * Maps the result of a future to another asynchronous operation. Cancelling the new future cancels the operation
-     * that is under way.
-     *
-     * @param release releases a result that comes after the new future is done
-     */
-    public static <S, T> CompletableFuture<T> compose(
-            CompletableFuture<S> future, Function<? super S, CompletableFuture<T>> next, Consumer<? super T> release) {
-        CompletableFuture<T> mapped = new CompletableFuture<>();
-        whenDone(future, (value, failure) -> {
-            if (failure != null) {
-                mapped.completeExceptionally(SessionLostException.causeOf(failure));
-                return;
-            }
-            CompletableFuture<T> nextFuture = next.apply(value);
-            whenDone(mapped, (ignored, none) -> nextFuture.cancel(false));
-            whenDone(nextFuture, (result, reason) -> {
-                if (reason != null) {
-                    mapped.completeExceptionally(SessionLostException.causeOf(reason));
-                } else if (!mapped.complete(result)) {
-                    release.accept(result);
-                }
-            });
-        });
-        whenDone(mapped, (ignored, failure) -> future.cancel(false));
-        return mapped;
-    }
 }

@@ -7,6 +7,7 @@ import dev.pharos.client.internal.Futures;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.SessionLostException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -21,14 +22,15 @@ import java.util.function.Function;
  */
 public final class WaitLimit {
     private final CompletableFuture<Void> reached = new CompletableFuture<>();
-    private final boolean isBlocking;
+    private final Optional<Thread> thread;
     private final long nanos;
+    private volatile Runnable entryListener = () -> {};
 
     private WaitLimit(boolean isBlocking, long nanos) {
         if (isBlocking) {
             Futures.rejectTransportThread();
         }
-        this.isBlocking = isBlocking;
+        this.thread = isBlocking ? Optional.of(Thread.currentThread()) : Optional.empty();
         this.nanos = nanos;
         if (nanos == 0) {
             reached.complete(null);
@@ -93,6 +95,18 @@ public final class WaitLimit {
         }
     }
 
+    /**
+     * Runs an action whenever the operation has entered its queue, which shows a standby that the cluster accepts it.
+     */
+    public WaitLimit onEntered(Runnable action) {
+        entryListener = action;
+        return this;
+    }
+
+    void entered() {
+        entryListener.run();
+    }
+
     public boolean isReached() {
         return reached.isDone();
     }
@@ -103,14 +117,14 @@ public final class WaitLimit {
     }
 
     /**
-     * Whether a thread waits for the result. No code of the application follows the operation then, so it may complete
-     * on the network thread, which saves a thread switch.
+     * Returns the thread that waits for the result, if any. No code of the application follows the operation then, so
+     * it may complete on the network thread, which saves a thread switch.
      */
-    boolean isBlocking() {
-        return isBlocking;
+    Optional<Thread> thread() {
+        return thread;
     }
 
     boolean blocksIndefinitely() {
-        return isBlocking && nanos == Long.MAX_VALUE;
+        return thread.isPresent() && nanos == Long.MAX_VALUE;
     }
 }

@@ -4,12 +4,14 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.wire.internal.CompletionCause;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -28,20 +30,23 @@ public final class RetryingCall<A> {
      */
     public record RetryResult<A>(A value, boolean ambiguous) {}
 
-    private final Client client;
-    private final BooleanSupplier mayRetry;
+    /** Decides about the retry after a failure. */
+    private interface Policy {
+        /** Returns a future that completes on a callback thread when the retry is due, or empty to give up. */
+        Optional<CompletableFuture<Void>> delayAfter(CallFailedException failure);
+    }
+
+    private final Policy policy;
     private final Supplier<CompletableFuture<A>> request;
     private final CompletableFuture<RetryResult<A>> result = new CompletableFuture<>();
-    private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
 
     /** The attempt in flight, or the last one. */
     private volatile CompletableFuture<A> attempt = new CompletableFuture<>();
 
     private boolean ambiguous;
 
-    private RetryingCall(Client client, BooleanSupplier mayRetry, Supplier<CompletableFuture<A>> request) {
-        this.client = client;
-        this.mayRetry = mayRetry;
+    private RetryingCall(Policy policy, Supplier<CompletableFuture<A>> request) {
+        this.policy = policy;
         this.request = request;
     }
 
@@ -54,7 +59,39 @@ public final class RetryingCall<A> {
      */
     public static <A> CompletableFuture<RetryResult<A>> start(
             Client client, BooleanSupplier mayRetry, Supplier<CompletableFuture<A>> request) {
-        RetryingCall<A> retryingCall = new RetryingCall<>(client, mayRetry, request);
+        RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
+        return start(
+                failure -> failure.isTransient() && mayRetry.getAsBoolean()
+                        ? Optional.of(client.dispatcher().dispatch(backoff.after(failure)))
+                        : Optional.empty(),
+                request);
+    }
+
+    /**
+     * Starts a call whose failure no caller could repair, such as a release. It is also retried after rejections, as
+     * one of the client's {@link BackgroundTasks}.
+     */
+    public static <A> CompletableFuture<RetryResult<A>> inBackground(
+            Client client,
+            Supplier<String> description,
+            BooleanSupplier mayRetry,
+            Supplier<CompletableFuture<A>> request) {
+        BackgroundTasks.Task task = client.background().newTask(description);
+        return start(
+                        failure -> !failure.isClientClosed() && mayRetry.getAsBoolean()
+                                ? Optional.of(task.retryAfter(failure))
+                                : Optional.empty(),
+                        request)
+                .whenComplete((result, failure) -> {
+                    if (failure == null) {
+                        task.succeeded();
+                    }
+                    task.close();
+                });
+    }
+
+    private static <A> CompletableFuture<RetryResult<A>> start(Policy policy, Supplier<CompletableFuture<A>> request) {
+        RetryingCall<A> retryingCall = new RetryingCall<>(policy, request);
         whenDone(retryingCall.result, (value, failure) -> retryingCall.attempt.cancel(false));
         retryingCall.send();
         return retryingCall.result;
@@ -80,9 +117,10 @@ public final class RetryingCall<A> {
 
     private void handleFailure(Throwable cause) {
         ambiguous |= cause instanceof CallOutcomeUnknownException;
-        if (cause instanceof CallFailedException call && call.isTransient() && mayRetry.getAsBoolean()) {
-            detach(backoff.after(call)
-                    .thenRunAsync(this::send, client.dispatcher().serialExecutor()));
+        Optional<CompletableFuture<Void>> delay =
+                cause instanceof CallFailedException call ? policy.delayAfter(call) : Optional.empty();
+        if (delay.isPresent()) {
+            detach(delay.get().thenRun(this::send));
         } else {
             result.completeExceptionally(ambiguous ? toUnknownOutcome(cause) : cause);
         }

@@ -94,10 +94,17 @@ public final class WriteFence {
     private final String prefix;
     private final Set<Ticket> unresolved = ConcurrentHashMap.newKeySet();
 
+    private volatile boolean namesOtherLeases;
+
     /** @param prefix where the fence key is stored */
     public WriteFence(Context context, String prefix) {
         this.context = context;
         this.prefix = prefix;
+    }
+
+    /** Declares that later writes come from the application, so a missing lease need not be that of the session. */
+    public void allowOtherLeases() {
+        namesOtherLeases = true;
     }
 
     /** Returns a fence for writes without a session. Its key is permanent, and belongs to the application. */
@@ -202,7 +209,7 @@ public final class WriteFence {
             if (!(CompletionCause.of(failure) instanceof CallFailedException call
                     && call.outcome() == Outcome.NOT_APPLIED)) {
                 unresolved.add(ticket);
-            } else if (is(failure, EtcdError.LEASE_NOT_FOUND)) {
+            } else if (is(failure, EtcdError.LEASE_NOT_FOUND) && !namesOtherLeases) {
                 context.leaseLoss.onLost(ticket.lease(), LeaseLossReason.EXPIRED_OR_REVOKED);
             }
             return CompletableFuture.failedFuture(failure);
@@ -221,9 +228,15 @@ public final class WriteFence {
         return settled;
     }
 
+    /** Returns whether no failed write can still be applied. */
+    public boolean isSettled() {
+        return unresolved.isEmpty();
+    }
+
     /** For a caller that gives up: retries {@link #settle} in the background, until the client is closed. */
     public void settleEventually() {
-        detach(RetryingCall.start(context.client, () -> true, this::settle));
+        detach(RetryingCall.inBackground(
+                context.client, () -> "the write of the fence under " + prefix, () -> true, this::settle));
     }
 
     private CompletableFuture<?> invalidate(Ticket ticket) {
