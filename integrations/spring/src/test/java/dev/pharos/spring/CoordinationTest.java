@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.pharos.app.Pharos;
+import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.recipes.lock.DistributedLock;
@@ -31,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -67,9 +69,6 @@ class CoordinationTest extends ApplicationFixture {
 
         @PharosLocked(value = "order/#{#id}", waitFor = "1m")
         public void shipPatiently(long id) {}
-
-        @PharosLocked("order/#{#misspelt}")
-        public void shipWrongly(long id) {}
 
         /** Scheduling isn't enabled, so only tests call this. */
         @Scheduled(fixedDelay = 10)
@@ -145,7 +144,6 @@ class CoordinationTest extends ApplicationFixture {
                 }))
                 .hasMessage("of the method");
         assertThat(contenders()).isZero();
-        assertThatThrownBy(() -> one.shipWrongly(1)).hasMessageContaining("#misspelt");
     }
 
     @Test
@@ -342,5 +340,62 @@ class CoordinationTest extends ApplicationFixture {
 
         assertThat(runs).containsExactly("nested");
         await().until(() -> client.kv().get(Get.prefix(ELECTIONS)).keyValues().isEmpty());
+    }
+
+    @EnableScheduling
+    static class Billing {
+        static final List<Long> SECONDS = new CopyOnWriteArrayList<>();
+
+        /** The instance that comes second waits for the lock, like one whose clock is behind. */
+        @Scheduled(cron = "* * * * * *")
+        @PharosLocked(waitFor = "1m")
+        public void run() {
+            SECONDS.add(Instant.now().getEpochSecond());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_cron_job_runs_once_for_each_tick_and_whenever_it_is_called() {
+
+        start(Billing.class);
+        Billing billing = start(Billing.class).getBean(Billing.class);
+        long begin = Instant.now().getEpochSecond();
+        int earlier = Billing.SECONDS.size();
+        await().until(() -> Billing.SECONDS.size() >= earlier + 8);
+        int runs = Billing.SECONDS.size();
+        // A run of the current tick and of the one before may have been under way.
+        assertThat((long) runs - earlier)
+                .isLessThanOrEqualTo(Instant.now().plusMillis(100).getEpochSecond() - begin + 2);
+        billing.run();
+        billing.run();
+        assertThat(Billing.SECONDS).hasSizeGreaterThanOrEqualTo(runs + 2);
+    }
+
+    public record Mail(@Nullable String to) {}
+
+    static class Mailer {
+        @PharosLocked(value = "${lock}", waitFor = "${wait:0}")
+        public void send(Mail mail) {}
+    }
+
+    @Test
+    void a_wrong_lock_expression_fails_at_startup() {
+        for (String name : List.of("#{#male}", "#{mail}", "#{#mail.too}", "#{#mail.to.lower()}", "mail-{to}")) {
+            assertThatThrownBy(() -> start(Mailer.class, "lock=" + name))
+                    .hasMessageContainingAll("Mailer.send", "lock name");
+        }
+        assertThatThrownBy(() -> start(Mailer.class, "lock=mail", "wait=10")).hasMessageContaining("needs a unit");
+        Mailer mailer =
+                start(Mailer.class, "lock=mail-#{#mail.to?.toLowerCase()}").getBean(Mailer.class);
+        mailer.send(new Mail("Anna"));
+        assertThatThrownBy(() -> mailer.send(new Mail(null))).hasMessageContaining("is null");
+    }
+
+    @Test
+    void a_method_that_has_lost_its_lock_does_not_return_normally() {
+        Jobs jobs = start(Jobs.class).getBean(Jobs.class);
+        assertThatThrownBy(() -> jobs.report(() -> client.kv().delete(Delete.prefix(LOCKS))))
+                .isInstanceOf(LockLostException.class);
     }
 }

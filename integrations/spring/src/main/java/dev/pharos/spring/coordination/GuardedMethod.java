@@ -1,14 +1,14 @@
 package dev.pharos.spring.coordination;
 
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.recipes.lock.LockLostException;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.lock.LockNotAcquiredException;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.DurationText;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
-import java.util.Objects;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
@@ -19,44 +19,40 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
-import org.springframework.context.expression.MethodBasedEvaluationContext;
-import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.KotlinDetector;
-import org.springframework.core.ParameterNameDiscoverer;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.core.log.LogMessage;
-import org.springframework.expression.Expression;
-import org.springframework.expression.ParserContext;
-import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringValueResolver;
 
 /** A method with {@link PharosLocked}, {@link PharosLeaderOnly} or both. Immutable. */
 final class GuardedMethod {
     private static final Log LOG = LogFactory.getLog(PharosLocked.class);
-    private static final ParameterNameDiscoverer PARAMETER_NAMES = new DefaultParameterNameDiscoverer();
 
     private final Method method;
     private final boolean isScheduled;
     private final Optional<String> election;
     private final Optional<LockRule> lock;
+    private final Optional<CronTicks> ticks;
 
-    private record LockRule(Expression name, Duration waitFor, Duration holdAtLeast) {}
+    private record LockRule(LockName name, Duration waitFor, Duration holdAtLeast) {}
 
     /** @throws IllegalArgumentException if the annotations can't work on this method */
-    GuardedMethod(Method method, Class<?> beanClass, Environment environment) {
+    GuardedMethod(Method method, Class<?> beanClass, Environment environment, StringValueResolver schedules) {
         this.method = method;
+        this.ticks = CronTicks.of(method, beanClass, schedules);
         this.isScheduled = AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
                 || AnnotatedElementUtils.hasAnnotation(method, Schedules.class);
         this.election = Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, PharosLeaderOnly.class))
                 .map(leader -> leader.value().isEmpty() ? "${spring.application.name}" : leader.value())
                 .map(environment::resolveRequiredPlaceholders);
         this.lock = Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, PharosLocked.class))
-                .map(locked -> lockRule(locked, ClassUtils.getQualifiedMethodName(method, beanClass), environment));
+                .map(locked -> lockRule(locked, beanClass, environment));
         Class<?> result = method.getReturnType();
         Assert.isTrue(
                 (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) == 0,
@@ -84,17 +80,24 @@ final class GuardedMethod {
                 || AnnotatedElementUtils.hasAnnotation(method, PharosLeaderOnly.class);
     }
 
-    private static LockRule lockRule(PharosLocked locked, String defaultName, Environment environment) {
-        String name = locked.value().isEmpty() ? defaultName : environment.resolveRequiredPlaceholders(locked.value());
-        Duration waitFor = DurationStyle.detectAndParse(environment.resolveRequiredPlaceholders(locked.waitFor()));
-        Duration hold = DurationStyle.detectAndParse(environment.resolveRequiredPlaceholders(locked.holdAtLeast()));
-        Assert.isTrue(!name.contains("#") || name.contains("#{"), "in the lock name, write #{#id} instead of #id");
+    /** Spring would take a plain number for milliseconds. */
+    private static Duration duration(String text) {
+        Assert.isTrue(!text.matches("0*[1-9]\\d*"), "the duration " + text + " needs a unit, as in " + text + "s");
+        return DurationStyle.detectAndParse(text);
+    }
+
+    private LockRule lockRule(PharosLocked locked, Class<?> beanClass, Environment environment) {
+        String name = locked.value().isEmpty()
+                ? ClassUtils.getQualifiedMethodName(method, beanClass)
+                : environment.resolveRequiredPlaceholders(locked.value());
+        Duration waitFor = duration(environment.resolveRequiredPlaceholders(locked.waitFor()));
+        Duration hold = duration(environment.resolveRequiredPlaceholders(locked.holdAtLeast()));
+
         Assert.isTrue(!waitFor.isNegative() && !hold.isNegative(), "waitFor and holdAtLeast must not be negative");
         Assert.isTrue(
                 waitFor.isZero() || hold.isZero(),
                 "waitFor and holdAtLeast cannot be combined, because a waiting caller would repeat the run");
-        return new LockRule(
-                new SpelExpressionParser().parseExpression(name, ParserContext.TEMPLATE_EXPRESSION), waitFor, hold);
+        return new LockRule(new LockName(name, method, beanClass), waitFor, hold);
     }
 
     Optional<String> election() {
@@ -108,18 +111,22 @@ final class GuardedMethod {
     }
 
     @Nullable
-    Object invoke(MethodInvocation call, NamedLocks locks, Leaderships leaderships) throws Throwable {
+    Object invoke(MethodInvocation call, String bean, NamedLocks locks, Leaderships leaderships) throws Throwable {
         return election.isEmpty()
-                ? invokeLocked(call, locks, leaderships)
-                : leaderships.runIfLeader(election.get(), () -> invokeLocked(call, locks, leaderships));
+                ? invokeLocked(call, bean, locks, leaderships)
+                : leaderships.runIfLeader(election.get(), () -> invokeLocked(call, bean, locks, leaderships));
     }
 
-    private @Nullable Object invokeLocked(MethodInvocation call, NamedLocks locks, Leaderships leaderships)
+    // The resource only unlocks.
+    @SuppressWarnings("try")
+    private @Nullable Object invokeLocked(MethodInvocation call, String bean, NamedLocks locks, Leaderships leaderships)
             throws Throwable {
         if (lock.isEmpty()) {
             return call.proceed();
         }
-        String name = lockName(lock.get(), call);
+        String name = lock.get().name().evaluate(call);
+        Optional<Instant> tick =
+                ticks.filter(CronTicks::isCalledByScheduler).map(cron -> cron.endOfTickAt(Instant.now()));
         Lock named = locks.obtain(name);
         try {
             acquire(locks, named, name);
@@ -133,15 +140,18 @@ final class GuardedMethod {
             }
             return null;
         }
-        try {
+        // If the lock was lost, unlocking throws, because another caller may have run concurrently.
+        try (Subscription unused = named::unlock) {
             // The leadership may have ended during the wait.
-            if (isFollower(leaderships)) {
+            if (isFollower(leaderships)
+                    || (tick.isPresent()
+                            && !locks.claimTick(
+                                    name, bean + "." + ticks.orElseThrow().id(), tick.get()))) {
+                LOG.debug(LogMessage.format("Skipped %s, because its leadership has ended or its tick has run", this));
                 return null;
             }
             startMinimumHold(locks, name);
             return call.proceed();
-        } finally {
-            release(named, name);
         }
     }
 
@@ -158,36 +168,8 @@ final class GuardedMethod {
         }
     }
 
-    private void release(Lock named, String name) {
-        try {
-            named.unlock();
-        } catch (LockLostException lost) {
-            LOG.warn(LogMessage.format(
-                    "%s lost the lock %s while running, so another caller may have run concurrently", this, name));
-        }
-    }
-
     private boolean isFollower(Leaderships leaderships) {
         return election.isPresent() && leaderships.held(election.get()).isEmpty();
-    }
-
-    private String lockName(LockRule rule, MethodInvocation call) {
-        MethodBasedEvaluationContext variables =
-                new MethodBasedEvaluationContext(call.getThis(), method, call.getArguments(), PARAMETER_NAMES) {
-                    /** An unknown variable would be null, and all calls would silently share one lock. */
-                    @Override
-                    public Object lookupVariable(String variable) {
-                        Object value = super.lookupVariable(variable);
-                        if (value == null) {
-                            throw new IllegalArgumentException(
-                                    "#" + variable + " in the lock name of " + GuardedMethod.this
-                                            + " is null, or is not a parameter (is the code compiled with"
-                                            + " -parameters?)");
-                        }
-                        return value;
-                    }
-                };
-        return Objects.requireNonNullElse(rule.name().getValue(variables, String.class), "");
     }
 
     private void acquire(NamedLocks locks, Lock named, String name) {

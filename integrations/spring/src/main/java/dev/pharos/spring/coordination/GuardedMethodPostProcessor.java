@@ -1,5 +1,6 @@
 package dev.pharos.spring.coordination;
 
+import com.google.common.collect.MapMaker;
 import dev.pharos.wire.Internal;
 import java.lang.reflect.Method;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.springframework.aop.support.ComposablePointcut;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.core.MethodClassKey;
 import org.springframework.core.env.Environment;
 import org.springframework.expression.ParseException;
@@ -38,6 +40,9 @@ public final class GuardedMethodPostProcessor extends AbstractBeanFactoryAwareAd
     private final Supplier<Leaderships> leaderships;
     private final Map<MethodClassKey, GuardedMethod> methods = new ConcurrentHashMap<>();
 
+    /** Two beans of one class have separate jobs. A call reaches either the bean or, if that is a proxy, its target. */
+    private final Map<Object, String> beanNames = new MapMaker().weakKeys().makeMap();
+
     public GuardedMethodPostProcessor(Environment environment, ConfigurableListableBeanFactory beans) {
         this.environment = environment;
         this.beans = beans;
@@ -57,6 +62,8 @@ public final class GuardedMethodPostProcessor extends AbstractBeanFactoryAwareAd
     public Object postProcessAfterInitialization(Object bean, String name) {
         Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
         if (isEligible(type)) {
+            beanNames.put(Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(bean), bean), name);
+            beanNames.put(bean, name);
             // The bean is destroyed, and its scheduled jobs are cancelled, before the session closes.
             beans.registerDependentBean(beans.resolveNamedBean(NamedLocks.class).getBeanName(), name);
             ReflectionUtils.doWithMethods(
@@ -73,7 +80,8 @@ public final class GuardedMethodPostProcessor extends AbstractBeanFactoryAwareAd
         try {
             return methods.computeIfAbsent(
                     new MethodClassKey(method, type),
-                    first -> new GuardedMethod(method, ClassUtils.getUserClass(type), environment));
+                    first -> new GuardedMethod(
+                            method, ClassUtils.getUserClass(type), environment, new EmbeddedValueResolver(beans)));
         } catch (IllegalArgumentException | ParseException invalid) {
             throw new IllegalStateException(
                     "Cannot guard " + ClassUtils.getQualifiedMethodName(method) + " with a Pharos lock or leadership: "
@@ -85,6 +93,10 @@ public final class GuardedMethodPostProcessor extends AbstractBeanFactoryAwareAd
     private @Nullable Object invoke(MethodInvocation call) throws Throwable {
         Class<?> type = AopProxyUtils.ultimateTargetClass(Objects.requireNonNull(call.getThis()));
         return guarded(AopUtils.getMostSpecificMethod(call.getMethod(), type), type)
-                .invoke(call, locks.get(), leaderships.get());
+                .invoke(
+                        call,
+                        beanNames.getOrDefault(call.getThis(), type.getSimpleName()),
+                        locks.get(),
+                        leaderships.get());
     }
 }

@@ -1,15 +1,19 @@
 package dev.pharos.spring.coordination;
 
 import dev.pharos.app.RecipeScope;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Kv;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.lock.LockHandle;
 import dev.pharos.recipes.lock.LockNotAcquiredException;
 import dev.pharos.recipes.lock.ReentrantDistributedLock;
+import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -25,6 +29,8 @@ import java.util.concurrent.locks.Lock;
  * if they use the same name. This class is thread-safe.
  */
 public final class NamedLocks implements AutoCloseable {
+
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(10);
 
     private final RecipeScope scope;
     private final InFlightCounter holders = new InFlightCounter();
@@ -72,6 +78,28 @@ public final class NamedLocks implements AutoCloseable {
         kv.get(holdKey(name))
                 .filter(NamedLocks::hasExpired)
                 .ifPresent(hold -> kv.commit(Txn.when(Compare.unchanged(hold)).then(Delete.key(hold.key()))));
+    }
+
+    /**
+     * Records that a job runs for the tick that ends at this time, unless that tick or a later one has already run. The
+     * calling thread must hold the lock. A tick from far in the future stems from a wrong clock, and is ignored.
+     */
+    boolean claimTick(String name, String job, Instant end) {
+        LockHandle handle = held(name);
+        Bytes key = Bytes.fromUtf8(scope.lock(name).name() + ".ticks/" + job);
+        Bytes own = Bytes.fromUtf8(end + " " + handle.fencingToken());
+        Txn claim = Txn.when(
+                        Compare.value(key, Operator.GREATER, Bytes.fromUtf8(end.toString())),
+                        Compare.value(
+                                key,
+                                Operator.LESS,
+                                Bytes.fromUtf8(end.plus(MAX_CLOCK_SKEW).toString())),
+                        Compare.value(key, Operator.NOT_EQUAL, own))
+                .otherwise(Put.of(key, own));
+        // The other instances have skipped this tick, so a brief fault must not lose it.
+        return !Futures.await(RetryingCall.start(scope.client(), handle::isHeld, () -> handle.commitAsync(claim)))
+                .value()
+                .succeeded();
     }
 
     private String holdKey(String name) {

@@ -18,7 +18,10 @@ import java.lang.annotation.Target;
  * {@link dev.pharos.recipes.lock.LockNotAcquiredException}. The lock is reentrant, and is held around the method's
  * transaction. As with {@code @Transactional}, a call from the same object isn't intercepted.
  *
- * <p>A running method is not stopped if it loses its lock, so protect its writes with {@link NamedLocks#held}.
+ * <p>A running method is not stopped if it loses its lock, so protect its writes with {@link NamedLocks#held}. The call
+ * then ends with a {@link dev.pharos.recipes.lock.LockLostException}.
+ *
+ * <p>A method with a cron schedule runs at most once for each tick across all instances.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -35,8 +38,8 @@ public @interface PharosLocked {
 
     /**
      * The minimum time for which the lock stays held after it was acquired, even if the method returns or the
-     * application stops earlier. This prevents a short job from running again on an instance whose clock is slightly
-     * behind, or after a redeployment. This attribute cannot be combined with {@link #waitFor}.
+     * application stops earlier. This limits how often a job with a fixed rate or delay runs across all instances. This
+     * attribute cannot be combined with {@link #waitFor}.
      */
     String holdAtLeast() default "0s";
 }
