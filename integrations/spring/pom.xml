@@ -112,6 +112,11 @@
       <artifactId>spring-boot-starter-validation</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- The compiler warns without the annotations on Spring Boot's health classes. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

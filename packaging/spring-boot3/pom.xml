@@ -108,7 +108,12 @@
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-annotations</artifactId>
+      <artifactId>jackson-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
       <scope>provided</scope>
     </dependency>
   </dependencies>
@@ -137,6 +142,7 @@
                   <fileset dir="${project.basedir}/../../integrations/spring/src/main" />
                 </sync>
                 <replace dir="${sources}" encoding="UTF-8">
+                  <replacefilter token="tools.jackson." value="com.fasterxml.jackson." />
                   <replacefilter token="boot.bootstrap." value="boot." />
                   <replacefilter token="boot.EnvironmentPostProcessor" value="boot.env.EnvironmentPostProcessor" />
                   <replacefilter token="boot.health.contributor." value="boot.actuate.health." />

@@ -2,6 +2,7 @@ package shop;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.restclient.autoconfigure.RestClientBuilderConfigurer;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.cloud.openfeign.EnableFeignClients;
 import org.springframework.cloud.openfeign.FeignClient;
@@ -21,8 +22,8 @@ public class ShopApplication {
 
     @Bean
     @LoadBalanced
-    static RestClient.Builder restClient() {
-        return RestClient.builder();
+    static RestClient.Builder restClient(RestClientBuilderConfigurer configurer) {
+        return configurer.configure(RestClient.builder());
     }
 
     @FeignClient("orders")

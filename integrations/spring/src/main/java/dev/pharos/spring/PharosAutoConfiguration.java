@@ -10,23 +10,30 @@ import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
 import dev.pharos.discovery.metrics.MicrometerDiscoveryMetrics;
 import dev.pharos.formats.internal.ApplicationKeys;
+import dev.pharos.recipes.internal.contention.SessionPositions;
+import dev.pharos.recipes.internal.telemetry.Telemetry;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.spring.coordination.GuardedMethodPostProcessor;
 import dev.pharos.spring.coordination.Leaderships;
 import dev.pharos.spring.coordination.NamedLocks;
 import dev.pharos.spring.integration.PharosLockRegistry;
 import dev.pharos.spring.internal.actuator.InstanceHealth;
+import dev.pharos.spring.internal.actuator.ObservingTracer;
 import dev.pharos.spring.internal.actuator.PharosEndpoint;
 import dev.pharos.spring.internal.actuator.PharosHealthIndicator;
 import dev.pharos.spring.internal.config.ConfigProperties;
 import dev.pharos.spring.internal.config.ConfigRefresher;
 import dev.pharos.spring.internal.config.ImportedConfig;
+import dev.pharos.spring.internal.config.SwappableProperties;
 import dev.pharos.spring.internal.connection.ClientFactory;
 import dev.pharos.spring.internal.connection.PharosProperties;
 import dev.pharos.spring.internal.registration.PharosServiceRegistry;
+import dev.pharos.spring.messaging.ListenerContainer;
+import dev.pharos.spring.messaging.PharosMessaging;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.observation.ObservationRegistry;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -55,6 +62,8 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Creates the client, the locks and elections, the refresh of imported configuration, and the Actuator's parts.
@@ -85,7 +94,7 @@ public final class PharosAutoConfiguration {
             ObjectProvider<ClientMetrics> metrics) {
         Client client =
                 factory.create(properties, Binder.get(environment), metrics.getIfAvailable(() -> ClientMetrics.NONE));
-        factory.logEmbeddedServer();
+        factory.logTarget(properties);
         return client;
     }
 
@@ -95,7 +104,15 @@ public final class PharosAutoConfiguration {
             Client client,
             PharosProperties properties,
             Environment environment,
-            ObjectProvider<DiscoveryOptions> discovery) {
+            ObjectProvider<DiscoveryOptions> discovery,
+            ObjectProvider<ObservationRegistry> observations) {
+        // Spring's own hook first finishes the requests and jobs, which may still need their locks.
+        SessionPositions.disableShutdownHook(client);
+        client.attachments()
+                .get(
+                        Telemetry.Tracer.class,
+                        () -> new ObservingTracer(
+                                SingletonSupplier.of(() -> observations.getIfUnique(() -> ObservationRegistry.NOOP))));
         String name = properties
                 .applicationName(Binder.get(environment))
                 .or(client::application)
@@ -109,12 +126,37 @@ public final class PharosAutoConfiguration {
                         discovery.getIfAvailable(DiscoveryOptions::defaults)));
     }
 
+    @Bean
+    PharosMessaging pharosMessaging(Pharos pharos, ConfigurableListableBeanFactory beans) {
+        return new PharosMessaging(pharos, beans);
+    }
+
+    @Bean
+    ListenerContainer pharosListenerContainer(
+            ConfigurableListableBeanFactory beans,
+            Pharos pharos,
+            PharosMessaging messaging,
+            PharosProperties properties,
+            ClientFactory factory) {
+        return new ListenerContainer(beans, pharos, messaging, factory.isOffline(properties));
+    }
+
+    @Bean
+    static SwappableProperties pharosSwappableProperties(
+            ConfigurableListableBeanFactory beans, ObjectProvider<BootstrapContext> bootstrap) {
+        return new SwappableProperties(beans, fromBootstrap(bootstrap, ImportedConfig.class) != null);
+    }
+
     /** The handlers of queues use beans that are destroyed before the bean {@code pharos} is. */
     @Bean
     ApplicationListener<ContextClosedEvent> pharosWorkerShutdown(
             Pharos pharos, ConfigurableApplicationContext context) {
         return event -> {
             if (context.equals(event.getApplicationContext())) {
+                // Spring may cancel the schedules only after this wait, and jobs would start meanwhile.
+                context.getBeansOfType(ScheduledTaskHolder.class, false, false)
+                        .values()
+                        .forEach(holder -> holder.getScheduledTasks().forEach(task -> task.cancel(false)));
                 pharos.stopWorkers();
             }
         };

@@ -13,10 +13,12 @@ final class ArchitectureTest {
             .allow("internal.discovery")
             .allow("internal.registration", "internal.connection")
             .allow("coordination")
+            .allow("messaging", "coordination")
             .allow("integration", "coordination")
             .allow("internal.actuator", "internal.config", "coordination", "internal.registration")
             .allow(
                     PackageMap.ENTRANCE,
+                    "messaging",
                     "internal.connection",
                     "internal.config",
                     "internal.discovery",

@@ -398,4 +398,35 @@ class ConfigImportTest extends ApplicationFixture {
 
         awaitGreeting(application, "held back");
     }
+
+    @ConfigurationProperties("range")
+    public static class Range {
+        private int min;
+        private int max;
+
+        public void setMin(int min) {
+            this.min = min;
+        }
+
+        public void setMax(int max) {
+            this.max = max;
+        }
+
+        public String describe(Runnable inBetween) {
+            int lower = min;
+            inBetween.run();
+            return lower + " to " + max;
+        }
+    }
+
+    @Test
+    void a_method_of_a_properties_bean_sees_one_version_of_the_configuration() {
+        client.kv().put(FILE, "range: {min: 1, max: 2}");
+        Range range = start(Range.class, IMPORT).getBean(Range.class);
+        assertThat(range.describe(() -> {
+                    client.kv().put(FILE, "range: {min: 3, max: 4}");
+                    await().until(() -> range.describe(() -> {}).equals("3 to 4"));
+                }))
+                .isEqualTo("1 to 2");
+    }
 }

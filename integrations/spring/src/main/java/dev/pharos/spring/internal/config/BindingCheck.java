@@ -97,7 +97,7 @@ final class BindingCheck {
                 context.getBeanFactory()::copyRegisteredEditorsTo);
     }
 
-    private BindHandler handler(ConfigurationPropertiesBean bean) {
+    BindHandler handler(ConfigurationPropertiesBean bean) {
         BindHandler handler = new IgnoreTopLevelConverterNotFoundBindHandler();
         if (bean.getAnnotation().ignoreInvalidFields()) {
             handler = new IgnoreErrorsBindHandler(handler);

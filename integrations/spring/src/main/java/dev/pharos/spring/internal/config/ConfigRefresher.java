@@ -222,7 +222,12 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
 
         private void rebind(
                 ConfigurationPropertiesBean bean, ConfigChange change, ConfigurationPropertiesRebinder rebinder) {
-            if (!rebinder.rebind(bean.getName())) {
+            if (context.getBean(SwappableProperties.class)
+                            .trySwap(
+                                    bean.getName(),
+                                    () -> bindings.bindNewInstance(
+                                            bean, context.getEnvironment(), bindings.handler(bean)))
+                    || !rebinder.rebind(bean.getName())) {
                 return;
             }
             List<ConfigurationPropertyName> removed =

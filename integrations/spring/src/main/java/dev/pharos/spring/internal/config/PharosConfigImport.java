@@ -91,11 +91,14 @@ final class PharosConfigImport extends ConfigDataResource {
             Binder binder = context.getBinder();
             PharosProperties connection = binder.bindOrCreate("pharos", PharosProperties.class);
             ConfigProperties properties = binder.bindOrCreate("pharos.config", ConfigProperties.class);
-            if (!connection.enabled() || !properties.enabled()) {
-                return List.of(new PharosConfigImport(List.of(), true, Duration.ZERO));
-            }
             ConfigurableBootstrapContext bootstrap = context.getBootstrapContext();
             bootstrap.registerIfAbsent(ClientFactory.class, registry -> new ClientFactory());
+            if (!connection.enabled()
+                    || !properties.enabled()
+                    || clientFactory(bootstrap).isOffline(connection)) {
+                return List.of(new PharosConfigImport(List.of(), true, Duration.ZERO));
+            }
+
             ConfigProperties.Start start = binder.bindOrCreate("pharos.config", ConfigProperties.Start.class);
             String root = copyPrefix(properties.home(), connection.site()) + properties.prefix();
             bootstrap.registerIfAbsent(ImportedConfig.class, registry -> {
@@ -210,8 +213,7 @@ final class PharosConfigImport extends ConfigDataResource {
                             failure.isTransient()
                                     ? "No cached copy from an earlier start is available. Start the server, or"
                                             + " correct pharos.endpoints. On a slow machine, raise"
-                                            + " pharos.config.timeout. In a test, use @PharosTest or set"
-                                            + " pharos.enabled=false."
+                                            + " pharos.config.timeout."
                                     : "Check PHAROS_CREDENTIALS, and ensure that the application can read"
                                             + " these prefixes.",
                             failure);

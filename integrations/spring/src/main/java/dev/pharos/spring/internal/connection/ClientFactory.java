@@ -25,6 +25,14 @@ import org.springframework.util.StringUtils;
 public final class ClientFactory implements AutoCloseable {
     private static final String SERVER_CLASS = "dev.pharos.test.LocalCluster";
 
+    /** The name cannot be resolved, and explains the failure of each call. */
+    private static final String OFFLINE_URL = "http://offline-in-tests.use-PharosTest.invalid:2379";
+
+    /** Spring's test framework creates its contexts, including slices, on the thread of the test. */
+    private final boolean isTest = StackWalker.getInstance()
+            .walk(frames -> frames.anyMatch(frame ->
+                    frame.getClassName().equals("org.springframework.boot.test.context.SpringBootContextLoader")));
+
     private final List<Client> clients = new ArrayList<>();
     private @Nullable EmbeddedServer server;
     private volatile Consumer<Throwable> failureListener = failure -> {};
@@ -40,6 +48,8 @@ public final class ClientFactory implements AutoCloseable {
                     Client.builder().callTimeout(properties.callTimeout()).metrics(metrics);
             if (properties.embedded().enabled()) {
                 builder.endpoints(List.of(embeddedServer(properties.embedded()).url()));
+            } else if (isOffline(properties)) {
+                builder.endpoints(List.of(OFFLINE_URL));
             } else {
                 builder.endpoints(properties.endpoints());
                 if (StringUtils.hasText(properties.credentials())) {
@@ -63,6 +73,11 @@ public final class ClientFactory implements AutoCloseable {
         }
     }
 
+    /** Returns whether this is a test that has asked for no server. It could otherwise lead a shared environment. */
+    public boolean isOffline(PharosProperties properties) {
+        return isTest && !properties.embedded().enabled() && !properties.connectInTests();
+    }
+
     private EmbeddedServer embeddedServer(PharosProperties.Embedded properties) {
         if (!ClassUtils.isPresent(SERVER_CLASS, ClientFactory.class.getClassLoader())) {
             throw new PharosStartupException(
@@ -82,8 +97,16 @@ public final class ClientFactory implements AutoCloseable {
         failureListener = listener;
     }
 
-    /** Logs where the embedded server is. It may have started before the application's logging did. */
-    public synchronized void logEmbeddedServer() {
+    /**
+     * Logs where the client connects to, unless it is the configured cluster. A server may have started before the
+     * application's logging did.
+     */
+    public synchronized void logTarget(PharosProperties properties) {
+        if (isOffline(properties)) {
+            LogFactory.getLog(ClientFactory.class)
+                    .info("Pharos is offline in this test. Use @PharosTest for an embedded server, or set"
+                            + " pharos.connect-in-tests=true.");
+        }
         if (server != null) {
             LogFactory.getLog(ClientFactory.class)
                     .info("The embedded Pharos server is listening at " + server.url() + ", with its console at "

@@ -29,6 +29,7 @@ import org.springframework.util.StringUtils;
  * @param site Name of the site that the application runs in, if there are several.
  * @param callTimeout Timeout of one call, including failover to other members.
  * @param sessionTtl How long a crashed application keeps its locks and leaderships, in whole seconds.
+ * @param connectInTests Whether a Spring Boot test connects to the configured cluster. By default, it stays offline.
  */
 @ConfigurationProperties("pharos")
 public record PharosProperties(
@@ -41,6 +42,7 @@ public record PharosProperties(
         @Nullable String site,
         @DefaultValue("5s") Duration callTimeout,
         @DefaultValue("10s") Duration sessionTtl,
+        @DefaultValue("false") boolean connectInTests,
         @DefaultValue Tls tls,
         @DefaultValue Auth auth,
         @DefaultValue Embedded embedded) {

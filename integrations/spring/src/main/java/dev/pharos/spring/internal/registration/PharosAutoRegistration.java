@@ -5,6 +5,8 @@ import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationState;
+import dev.pharos.spring.internal.connection.ClientFactory;
+import dev.pharos.spring.internal.connection.PharosProperties;
 import dev.pharos.spring.internal.connection.PharosStartupException;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -80,7 +82,10 @@ public final class PharosAutoRegistration implements AutoServiceRegistration, Sm
         isReady = ready;
         if (registry.find(instance).isPresent()) {
             registry.setReady(instance, ready);
-        } else if (ready && isRunning && properties.register()) {
+        } else if (ready
+                && isRunning
+                && properties.register()
+                && !context.getBean(ClientFactory.class).isOffline(context.getBean(PharosProperties.class))) {
             register();
         }
     }
