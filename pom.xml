@@ -127,6 +127,7 @@
     <!-- Libraries for tests and benchmarks -->
     <junit.version>5.14.4</junit.version>
     <curator.version>5.9.0</curator.version>
+    <redisson.version>4.8.0</redisson.version>
     <zookeeper.version>3.9.6</zookeeper.version>
     <snappy.version>1.1.10.12</snappy.version>
     <assertj.version>3.27.7</assertj.version>

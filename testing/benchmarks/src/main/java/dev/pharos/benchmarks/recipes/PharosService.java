@@ -61,7 +61,7 @@ record PharosService(ProcessCluster cluster, DelayedNetwork network) implements 
 
         @Override
         public Step lock(String name, Runnable work) {
-            DistributedLock lock = DistributedLock.of(session, name);
+            DistributedLock lock = DistributedLock.of(client, name);
             return () -> {
                 LockHandle handle = lock.acquire(TIMEOUT);
                 work.run();
@@ -71,8 +71,12 @@ record PharosService(ProcessCluster cluster, DelayedNetwork network) implements 
 
         @Override
         public Step writeUnderLock(String name) {
-            DistributedLock lock = DistributedLock.of(session, name);
-            return () -> lock.acquire(TIMEOUT).commitAndRelease(Txn.of(Put.of("written", "")));
+            DistributedLock lock = DistributedLock.of(client, name);
+            return () -> {
+                try (LockHandle handle = lock.acquire(TIMEOUT)) {
+                    handle.commit(Txn.of(Put.of("written", "")));
+                }
+            };
         }
 
         @Override

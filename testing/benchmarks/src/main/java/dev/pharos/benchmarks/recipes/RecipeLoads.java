@@ -8,6 +8,7 @@ import dev.pharos.benchmarks.recipes.Service.Program;
 import dev.pharos.benchmarks.recipes.Service.Step;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -63,6 +64,15 @@ final class RecipeLoads implements AutoCloseable {
             }));
         }
         repeat(row, steps);
+    }
+
+    /** A request that locks its own order, which no earlier request has locked. */
+    void newNames() throws Exception {
+        Program program = program(0);
+        repeat(
+                "a new name each time, 1 contender",
+                List.of(() ->
+                        program.lock("locks/" + UUID.randomUUID(), () -> {}).run()));
     }
 
     void guardedWrites() throws Exception {

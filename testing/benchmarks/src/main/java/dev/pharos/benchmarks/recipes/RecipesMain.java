@@ -45,6 +45,9 @@ public final class RecipesMain {
             "visit");
 
     /** Below the range of ephemeral ports. */
+    private static final Map<String, String> SERVERS =
+            Map.of("A", "ZooKeeper", "B", "Pharos", "C", "Redis", "D", "Redis with syncs");
+
     private static final int FIRST_PORT = 13_900;
 
     private static final PrintStream OUT =
@@ -69,7 +72,11 @@ public final class RecipesMain {
         ComparisonTable table = new ComparisonTable();
         for (String letter : options.text("servers", "AB").split("", -1)) {
             if (!letter.isEmpty()) {
-                collect(letter.equals("A") ? "ZooKeeper" : "Pharos", List.of(arguments), options, table);
+                collect(
+                        Objects.requireNonNull(SERVERS.get(letter), "--servers has the letters A to D"),
+                        List.of(arguments),
+                        options,
+                        table);
             }
         }
         OUT.println(table.markdown());
@@ -150,17 +157,23 @@ public final class RecipesMain {
         int size = (int) options.number("members", 1);
         List<String> pharos = List.of(options.text("pharos", "bin/pharos").split(" "));
         try (DelayedNetwork network = new DelayedNetwork(delay(options, "network-delay"));
-                Service service = options.text("visit", "").equals("Pharos")
-                        ? new PharosService(
-                                new ProcessCluster(folder, pharos, FIRST_PORT, size, network::portTo), network)
-                        : new ZooKeeperService(folder, FIRST_PORT, size, network)) {
+                Service service = switch (options.text("visit", "")) {
+                    case "Pharos" ->
+                        new PharosService(
+                                new ProcessCluster(folder, pharos, FIRST_PORT, size, network::portTo), network);
+                    case "ZooKeeper" -> new ZooKeeperService(folder, FIRST_PORT, size, network);
+                    case "Redis" -> new RedisService(folder, FIRST_PORT, false, network);
+                    default -> new RedisService(folder, FIRST_PORT, true, network);
+                }) {
             service.awaitLeader();
             long rounds = options.number("rounds", 3);
             for (int round = 1; round <= rounds; round++) {
                 String phase = round == 1 ? "first minute" : round == rounds ? "warm" : "warming up";
                 for (Map.Entry<String, Load> load :
                         loads(options, size > 1 && round == rounds).entrySet()) {
-                    if (options.chooses("only", load.getKey())) {
+                    if (options.chooses("only", load.getKey())
+                            && (!(service instanceof RedisService)
+                                    || load.getKey().startsWith("lock"))) {
                         run(load.getValue(), service, options.number("seconds", 5), phase);
                     }
                 }
@@ -177,6 +190,7 @@ public final class RecipesMain {
         Map<String, Load> all = new LinkedHashMap<>();
         all.put("locks", loads -> loads.locks("64 threads on 8 connections, a lock each", 64, 64));
         all.put("lock-1", loads -> loads.locks("one lock, 1 contender", 1, 1));
+        all.put("lock-new", RecipeLoads::newNames);
         all.put("lock-10", loads -> loads.locks("one lock, 10 contenders", 10, 1));
         all.put("lock-100", loads -> loads.locks("one lock, 100 contenders", 100, 1));
         all.put("lock-write", RecipeLoads::guardedWrites);
