@@ -272,7 +272,7 @@ public final class Client implements AutoCloseable {
      * Such work is retried until it is closed. This method sends no request.
      */
     public List<String> problems() {
-        return background.problems();
+        return background.problems(none -> false);
     }
 
     /**

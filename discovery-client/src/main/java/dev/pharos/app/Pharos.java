@@ -167,7 +167,8 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
         } catch (CallFailedException failure) {
             problems.add(String.valueOf(failure.getMessage()));
         }
-        problems.addAll(client().problems());
+        // Denials are already listed, once for each remedy.
+        problems.addAll(client().background().problems(rejection -> rejection.is(EtcdError.PERMISSION_DENIED)));
         client().rpc().channel().credentialsProblem().ifPresent(problems::add);
         configs.forEach(config -> config.problem().ifPresent(problems::add));
         return new PharosHealth(problems);

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,9 +50,12 @@ public final class BackgroundTasks {
         return new Task(description);
     }
 
-    /** Describes the tasks that are failing. */
-    public List<String> problems() {
-        return problems.values().stream()
+    /** Describes the tasks that are failing, except for rejections that the caller reports in its own way. */
+    public List<String> problems(Predicate<CallFailedException> isOmitted) {
+        return problems.entrySet().stream()
+                .filter(problem ->
+                        problem.getKey().rejection().filter(isOmitted).isEmpty())
+                .map(Map.Entry::getValue)
                 .distinct()
                 .sorted()
                 .limit(MAX_REPORTED)
