@@ -601,13 +601,15 @@ public final class QueuePosition {
 
     private void deleteInBackground(CompletableFuture<Void> attempted) {
         BooleanSupplier mayBeOutage = Timeouts.notExpired(MAX_OUTAGE);
+        // If the lease was abandoned in place of the fence, a late commit is still possible.
         Supplier<CompletableFuture<Boolean>> attempt =
-                () -> (mayHandOverEarly() ? handOver() : delete()).whenComplete((existed, failure) -> {
-                    attempted.complete(null);
-                    if (failure != null && !isLeaseAlive()) {
-                        onDeleted();
-                    }
-                });
+                () -> (isLeaseAlive() && mayHandOverEarly() ? handOver() : delete())
+                        .whenComplete((existed, failure) -> {
+                            attempted.complete(null);
+                            if (failure != null && !isLeaseAlive()) {
+                                onDeleted();
+                            }
+                        });
         whenDone(
                 RetryingCall.inBackground(
                         client,

@@ -76,7 +76,7 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
     private record SharedSession(Session session) implements Subscription {
         @Override
         public void close() {
-            // Otherwise, closing a client leaves its locks to expire, without waiting for their holders.
+            // Only a framework waits for holders. If an application closes its client under a lock, the lock expires.
             if (session.client().attachments().find(Managed.class).isPresent()
                     || !of(session).hasHolder(any -> true)) {
                 of(session).closeSession(CLOSE_TIMEOUT);
@@ -323,7 +323,7 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
     }
 
     private void poll(BooleanSupplier condition, CompletableFuture<Void> met) {
-        if (session.isEnded() || condition.getAsBoolean()) {
+        if (met.isDone() || session.isEnded() || condition.getAsBoolean()) {
             met.complete(null);
         } else {
             CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, executor())
