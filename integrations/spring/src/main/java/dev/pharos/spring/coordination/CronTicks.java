@@ -62,6 +62,10 @@ record CronTicks(String id, String methodName, List<Schedule> schedules, boolean
                 : Optional.of(new CronTicks(id, method.getName(), schedules, isAsync));
     }
 
+    String jobOf(String bean) {
+        return bean + "." + id;
+    }
+
     /** A call by the application itself belongs to no tick. With {@code @Async}, the caller is unknown. */
     boolean isCalledByScheduler() {
         return isAsync

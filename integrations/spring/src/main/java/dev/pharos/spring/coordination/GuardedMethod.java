@@ -144,9 +144,9 @@ final class GuardedMethod {
         try (Subscription unused = named::unlock) {
             // The leadership may have ended during the wait.
             if (isFollower(leaderships)
-                    || (tick.isPresent()
-                            && !locks.claimTick(
-                                    name, bean + "." + ticks.orElseThrow().id(), tick.get()))) {
+                    || tick.filter(end ->
+                                    !locks.claimTick(name, ticks.orElseThrow().jobOf(bean), end))
+                            .isPresent()) {
                 LOG.debug(LogMessage.format("Skipped %s, because its leadership has ended or its tick has run", this));
                 return null;
             }
