@@ -1,11 +1,7 @@
 package dev.pharos.server.api.discovery;
 
-import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterators;
-import com.google.common.collect.Multiset;
 import com.google.common.collect.Streams;
-import com.google.common.net.InetAddresses;
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.MalformedValueException;
@@ -17,7 +13,6 @@ import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.runtime.budget.FairExecutor;
-import dev.pharos.wire.internal.Reachability;
 import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
@@ -26,7 +21,6 @@ import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
-import java.net.InetAddress;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -43,15 +37,9 @@ final class InstanceMarker {
     /** Clients register at most 1,000 instances with one lease. */
     private static final int MAX_RECORDS_PER_LEASE = 1000;
 
-    private static final int MAX_PROBES = 64;
-    private static final int MAX_PROBES_PER_TENANT = 16;
-
     private final KvOperations kv;
     private final FairExecutor readers;
     private final int maxRecords;
-
-    @GuardedBy("this")
-    private final Multiset<Tenant> probes = HashMultiset.create();
 
     private record Mark(Bytes key, long lease, Presence presence) {}
 
@@ -69,58 +57,16 @@ final class InstanceMarker {
                         leases.entrySet().iterator(), lease -> marksOf(lease.getKey(), lease.getValue()))));
     }
 
-    /**
-     * Finds out whether the port of a lease's first instance is closed. Consumers check that too, but by then another
-     * process may have taken the port. Never fails.
-     *
-     * @param client the address from which the client had connected, so that it cannot direct the member elsewhere
-     */
-    CompletableFuture<Boolean> refusesConnection(Tenant tenant, long lease, InetAddress client) {
-        if (!tryStartProbe(tenant)) {
-            return CompletableFuture.completedFuture(false);
-        }
-        return CompletableFuture.completedFuture(lease)
-                .thenApplyAsync(
-                        id -> firstInstanceOf(id).filter(instance -> listensAt(instance, client)), readers.of(tenant))
-                .thenApplyAsync(
-                        found -> found.map(instance -> Reachability.of(instance.host(), instance.port())),
-                        InstanceMarker::runOnNewThread)
-                .handle((result, failure) -> {
-                    endProbe(tenant);
-                    return Optional.of(Reachability.REFUSES).equals(result);
-                });
-    }
-
-    private synchronized boolean tryStartProbe(Tenant tenant) {
-        return probes.size() < MAX_PROBES && probes.count(tenant) < MAX_PROBES_PER_TENANT && probes.add(tenant);
-    }
-
-    private synchronized void endProbe(Tenant tenant) {
-        probes.remove(tenant);
-    }
-
-    /** A refusal at any other address of the client would say nothing about the instance. */
-    private static boolean listensAt(ServiceInstance instance, InetAddress client) {
-        if (!InetAddresses.isInetAddress(instance.host())) {
-            return false;
-        }
-        InetAddress host = InetAddresses.forString(instance.host());
-        return host.equals(client) || (host.isLoopbackAddress() && client.isLoopbackAddress());
-    }
-
-    private Optional<ServiceInstance> firstInstanceOf(long lease) {
-        return Streams.stream(marksOf(lease, Presence.SUSPECT))
-                .limit(1)
-                .flatMap(mark -> kv.view().range(RangeQuery.of(KeyRange.single(mark.key()))).kvs().stream())
-                .map(stored -> decode(stored.value()))
-                .filter(instance -> !instance.ports().isEmpty())
-                .findFirst();
-    }
-
-    private static void runOnNewThread(Runnable probe) {
-        Thread thread = new Thread(probe, "probe-instance");
-        thread.setDaemon(true);
-        thread.start();
+    /** Reads the first instance of a lease, if it has a port. */
+    CompletableFuture<Optional<ServiceInstance>> firstInstanceOf(Tenant tenant, long lease) {
+        return CompletableFuture.supplyAsync(
+                () -> Streams.stream(marksOf(lease, Presence.SUSPECT))
+                        .limit(1)
+                        .flatMap(mark -> kv.view().range(RangeQuery.of(KeyRange.single(mark.key()))).kvs().stream())
+                        .map(stored -> decode(stored.value()))
+                        .filter(instance -> !instance.ports().isEmpty())
+                        .findFirst(),
+                readers.of(tenant));
     }
 
     /** The names of an instance are not part of its value. */

@@ -1,5 +1,6 @@
 package dev.pharos.server.api.discovery;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.common.collect.HashMultimap;
@@ -57,13 +58,14 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
     /** How long a client may take to reappear. Ticks are counted, because time also passes while this member stalls. */
     private static final int GRACE_TICKS = 5;
 
-    private static final long PEER_TIMEOUT_MILLIS = 300;
+    private static final long PEER_TIMEOUT_MILLIS = 600;
     private static final int MAX_BATCH = 1024;
 
     private final MemberContext member;
     private final PeerClient peers;
     private final DelegatedPrincipals principals;
     private final InstanceMarker marker;
+    private final PortProber prober = new PortProber();
 
     @GuardedBy("this")
     private final SetMultimap<Long, Attendance> streams = HashMultimap.create();
@@ -80,8 +82,7 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
 
     private volatile boolean isStopping;
 
-    /** @param hasCrashed counts as false if it is not known by the end of the grace period */
-    private record Absence(CompletableFuture<Boolean> hasCrashed, long dueTick) {}
+    private record Absence(Presence presence, long dueTick) {}
 
     public PresenceService(
             KvOperations kv, PeerClient peers, TenantQuotas quotas, FairExecutor readers, int maxTxnOperations) {
@@ -114,11 +115,21 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
 
     private synchronized void onBroken(Attendance stream) {
         if (streams.remove(stream.lease, stream) && !stream.isCancelledByClient() && isAbandoned(stream.lease)) {
-            Map<Long, Absence> own =
-                    absences.computeIfAbsent(principals.payerFor(stream.tenant), payer -> new LinkedHashMap<>());
-            own.remove(stream.lease);
-            own.put(stream.lease, new Absence(stream.hasCrashed(), ticks + GRACE_TICKS));
+            addAbsence(stream, Presence.SUSPECT);
+            detach(stream.hasCrashed().thenAccept(hasCrashed -> {
+                if (hasCrashed) {
+                    addAbsence(stream, Presence.CRASHED);
+                }
+            }));
         }
+    }
+
+    /** Starts the grace period of a lease again, also if the lease was already marked. */
+    private synchronized void addAbsence(Attendance stream, Presence presence) {
+        Map<Long, Absence> own =
+                absences.computeIfAbsent(principals.payerFor(stream.tenant), payer -> new LinkedHashMap<>());
+        own.remove(stream.lease);
+        own.put(stream.lease, new Absence(presence, ticks + GRACE_TICKS));
     }
 
     private boolean isAbandoned(long lease) {
@@ -158,9 +169,7 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
                 break;
             }
             if (isAbandoned(next.getKey())) {
-                batch.put(
-                        next.getKey(),
-                        next.getValue().hasCrashed().getNow(false) ? Presence.CRASHED : Presence.SUSPECT);
+                batch.put(next.getKey(), next.getValue().presence());
             }
         }
         return batch;
@@ -233,7 +242,8 @@ public final class PresenceService extends InstancesGrpc.InstancesImplBase {
                     .orElse(DisconnectDetector.State.NOT_CLOSED);
             return client.flatMap(DisconnectDetector::address)
                     .filter(address -> state == DisconnectDetector.State.RESET)
-                    .map(address -> marker.refusesConnection(tenant, lease, address.getAddress()))
+                    .map(address ->
+                            prober.isRefused(tenant, address.getAddress(), () -> marker.firstInstanceOf(tenant, lease)))
                     .orElseGet(() -> CompletableFuture.completedFuture(state == DisconnectDetector.State.SHUT_DOWN));
         }
 
