@@ -221,7 +221,7 @@ public final class BalancedCall {
         }
         return isRepeatable
                 && failed.balancer.hasInstance(
-                        failed.isAlternative.and(one -> !one.stats().isEjected()))
+                        failed.isAlternative.and(one -> !one.stats().isEjectedForFailures()))
                 && failed.balancer.tryRetry(pick, retries++);
     }
 

@@ -54,7 +54,7 @@ final class CallStats {
     private long lastSlowAt = -1;
     private double recentCalls;
     private long lastCallAt;
-    private int failuresInARow;
+    private volatile int failuresInARow;
     private long failingSince;
     private boolean wasUnreachable;
     private int relapses;
@@ -166,6 +166,11 @@ final class CallStats {
 
     boolean failsEveryCall() {
         return failuresInARow == MANY_FAILURES && lastCallAt - failingSince > BLIP_NANOS;
+    }
+
+    /** Returns whether a retry here would probably fail too. An instance that is only slow is worth a try. */
+    boolean isEjectedForFailures() {
+        return isEjected() && (isUnreachable() || failuresInARow > 0);
     }
 
     /** Returns whether this ejected instance is only slow, fails less than the other one, or may have recovered. */
