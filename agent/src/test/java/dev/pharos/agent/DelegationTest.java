@@ -79,13 +79,16 @@ final class DelegationTest {
 
     @Test
     void a_drain_is_acknowledged_only_when_the_caches_of_the_clients_have_expired() throws Exception {
-        agent.awaitAnswer("dns.service.pharos", Type.A, "10.0.0.1");
-        agent.awaitAnswer("cached.service.pharos", Type.A, "10.0.0.1");
-        lookUp(consul, "health/service/consul");
-        lookUp(eureka, "apps/EUREKA");
         List<String> cachedForLong = List.of("cached", "consul", "eureka");
-        Await.until(() ->
-                cachedForLong.stream().allMatch(service -> acknowledged(service).isPresent()));
+        Await.until(() -> {
+            agent.awaitAnswer("dns.service.pharos", Type.A, "10.0.0.1");
+            agent.awaitAnswer("cached.service.pharos", Type.A, "10.0.0.1");
+            lookUp(consul, "health/service/consul");
+            lookUp(eureka, "apps/EUREKA");
+            return acknowledged("dns").isPresent()
+                    && cachedForLong.stream()
+                            .allMatch(service -> acknowledged(service).isPresent());
+        });
         Map<String, Long> drains = Maps.toMap(cachedForLong, service -> put(service, DRAINING));
 
         long drain = put("dns", DRAINING);

@@ -300,7 +300,7 @@ final class DiscoveryClientTest {
 
     @Test
     void an_outdated_cache_file_is_never_visible_if_the_registry_responds(@TempDir Path cache) {
-        try (DiscoveryClient restarted = DiscoveryClient.of(registry.connect(), withOutdatedCache(cache))) {
+        try (DiscoveryClient restarted = DiscoveryClient.of(client, withOutdatedCache(cache))) {
             ServiceSnapshot first =
                     SnapshotWaiter.awaitSnapshot(restarted.service(service), snapshot -> snapshot.size() > 0);
 

@@ -1,8 +1,10 @@
 package dev.pharos.discovery.faults;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
+import com.google.common.io.Resources;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.client.internal.channel.RequestStream;
@@ -20,7 +22,6 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
 import dev.pharos.discovery.registration.RegistrationRequest;
-import dev.pharos.formats.registry.Presence;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.resource.ResourceStack;
@@ -33,6 +34,8 @@ import dev.pharos.wire.proto.pharospb.InstancesGrpc;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,6 +58,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 final class CrashDetectionTest {
     private static final Duration TTL = Duration.ofMinutes(10);
+    private static final String STARTED = "apps/orders/started";
 
     @AutoClose
     private final ResourceStack resources = new ResourceStack();
@@ -65,6 +69,7 @@ final class CrashDetectionTest {
     private LocalCluster cluster;
     private SecuredRegistry registry;
     private ServiceView view;
+    private int witnesses;
     /** Accepts connections at the address of the instances, as another service on a reused port would. */
     private ServerSocket port;
 
@@ -73,13 +78,18 @@ final class CrashDetectionTest {
         private Application() {}
 
         public static void main(String[] arguments) throws InterruptedException {
-            DiscoveryClient discovery = DiscoveryClient.of(
-                    Client.builder().credentialsFile(Path.of(arguments[0])).build());
+            Client client =
+                    Client.builder().credentialsFile(Path.of(arguments[0])).build();
+            DiscoveryClient discovery = DiscoveryClient.of(client);
             for (String id : arguments[2].split(",", -1)) {
-                discovery.register(request(id, Integer.parseInt(arguments[1]))
-                        .withLifetime(id.equals("other") ? Lifetime.OTHER_PROCESS : Lifetime.THIS_PROCESS));
+                discovery
+                        .register(request(id, Integer.parseInt(arguments[1]))
+                                .withLifetime(id.equals("other") ? Lifetime.OTHER_PROCESS : Lifetime.THIS_PROCESS))
+                        .registered()
+                        .join();
             }
-            discovery.service("orders");
+            discovery.service("orders").syncAsync().join();
+            client.kv().put(STARTED, "");
             new CountDownLatch(1).await();
         }
     }
@@ -104,23 +114,27 @@ final class CrashDetectionTest {
     }
 
     private JavaProcess startApplication(String ids) throws IOException {
-        return resources.push(JavaProcess.start(
+        JavaProcess application = resources.push(JavaProcess.start(
                 Application.class,
                 folder.resolve("application.log"),
                 Map.of("PHAROS_CACHE_DIR", folder.resolve("default-cache").toString()),
                 credentialsFor(cluster.endpoint()).toString(),
                 Integer.toString(port.getLocalPort()),
                 ids));
+        Await.until(() -> registry.operator().kv().get(STARTED).isPresent());
+        return application;
     }
 
-    private Client register(String endpoints, String... ids) throws IOException {
-        Client client = resources.push(
+    private Client connect(String endpoints) throws IOException {
+        return resources.push(
                 Client.builder().credentialsFile(credentialsFor(endpoints)).build());
-        DiscoveryClient discovery = resources.push(DiscoveryClient.of(client));
+    }
+
+    private void register(String endpoints, String... ids) throws IOException {
+        DiscoveryClient discovery = resources.push(DiscoveryClient.of(connect(endpoints)));
         for (String id : ids) {
             discovery.register(request(id, port.getLocalPort())).registered().join();
         }
-        return client;
     }
 
     private KeyValue stored(String id) {
@@ -134,10 +148,16 @@ final class CrashDetectionTest {
     /** Takes at least as long as the members need to mark an instance whose connection has ended before. */
     private void awaitMarkOfWitness() throws IOException {
         FaultInjectingProxy proxy = resources.push(FaultInjectingProxy.forServer(cluster.endpoint()));
-        register(proxy.endpoint(), "witness");
-        cut(proxy);
-        Await.until(() -> stored("witness").value().toUtf8().contains("suspect"));
-        proxy.heal();
+        String id = "witness" + ++witnesses;
+        registerUnattended(id);
+        resources.push(attend(proxy.endpoint(), id));
+        proxy.shutDownConnections();
+        awaitMark(id, "crashed");
+    }
+
+    private void awaitMark(String id, String mark) {
+        Await.until(
+                id + " is marked as " + mark, () -> stored(id).value().toUtf8().contains(mark));
     }
 
     private static void cut(FaultInjectingProxy proxy) {
@@ -156,13 +176,17 @@ final class CrashDetectionTest {
                 .put(Put.of("apps/orders/locks/x", "held").withLease(stored("a").lease()));
         awaitMarkOfWitness();
 
+        // The port closes with its process. Whether the connection then ends with a FIN or a reset is a matter of
+        // timing.
+        port.close();
         application.kill();
 
-        SnapshotWaiter.awaitAvailable(view, Set.of("other", "witness"));
+        awaitMark("a", "crashed");
+        SnapshotWaiter.awaitAvailable(view, Set.of("other"));
         assertThat(stored("a").modRevision()).isEqualTo(stored("c").modRevision());
         assertThat(registry.operator().kv().get("apps/orders/locks/x")).isPresent();
         register(cluster.endpoint(), "a");
-        SnapshotWaiter.awaitAvailable(view, Set.of("a", "other", "witness"));
+        SnapshotWaiter.awaitAvailable(view, Set.of("a", "other"));
     }
 
     @Test
@@ -186,6 +210,8 @@ final class CrashDetectionTest {
         register(proxy.endpoint(), "a", "b", "c");
         register(cluster.endpoint(), "direct");
         SnapshotWaiter.awaitAvailable(view, Set.of("a", "b", "c", "direct"));
+        awaitStartedStreams(2);
+        awaitMarkOfWitness();
 
         cut(proxy);
         assertThat(SnapshotWaiter.awaitSnapshot(
@@ -200,22 +226,41 @@ final class CrashDetectionTest {
     }
 
     @Test
+    void a_client_opens_its_stream_again_after_a_broken_connection() throws Exception {
+        startCluster(1);
+        FaultInjectingProxy proxy = resources.push(FaultInjectingProxy.forServer(cluster.endpoint()));
+        register(proxy.endpoint(), "a");
+        awaitStartedStreams(1);
+
+        proxy.breakConnections();
+
+        awaitStartedStreams(2);
+    }
+
+    private void awaitStartedStreams(int count) throws IOException {
+        URL metrics = URI.create("http://" + cluster.endpoint().replace("http://", "") + "/metrics")
+                .toURL();
+        Await.until(() -> Resources.readLines(metrics, UTF_8).stream()
+                .anyMatch(line -> line.matches("grpc_server_started_total.*Attend.* " + count)));
+    }
+
+    @Test
     void a_client_that_moves_to_another_member_or_outlives_its_member_is_not_marked() throws Exception {
         startCluster(3);
         FaultInjectingProxy first =
                 resources.push(FaultInjectingProxy.forServer(cluster.member(0).endpoint()));
-        // The second address works only later, so the client has to begin with the first.
-        cluster.member(2).stop();
-        register(first.endpoint() + "," + cluster.member(2).endpoint(), "moving");
-        cluster.member(2).start();
+        registerUnattended("a");
+        resources.push(attend(first.endpoint(), "a"));
+        resources.push(attend(cluster.member(2).endpoint(), "a"));
         register(cluster.member(1).endpoint(), "staying");
 
-        first.close();
         cluster.member(1).stop();
+        awaitMarkOfWitness();
+        first.close();
         awaitMarkOfWitness();
         cluster.member(1).start();
 
-        assertThat(stored("moving").version()).isEqualTo(1);
+        assertThat(stored("a").version()).isEqualTo(1);
         assertThat(stored("staying").version()).isEqualTo(1);
     }
 
@@ -256,56 +301,78 @@ final class CrashDetectionTest {
     @CsvSource({"true, crashed", "false, suspect"})
     void a_reset_connection_is_a_crash_if_the_port_is_closed_too(boolean isPortClosed, String mark) throws Exception {
         startCluster(1);
-        JavaProcess application = startApplication("a");
-        SnapshotWaiter.awaitAvailable(view, Set.of("a"));
-        awaitMarkOfWitness();
-        application.pause();
-        // The application watches its record. A socket with unread data is reset when it is closed.
-        KeyValue own = stored("a");
-        registry.operator().kv().put(Put.of(own.key(), own.value()).withLease(own.lease()));
-        view.syncAsync().join();
+        FaultInjectingProxy proxy = resources.push(FaultInjectingProxy.forServer(cluster.endpoint()));
+        registerUnattended("a");
+        resources.push(attend(proxy.endpoint(), "a"));
         if (isPortClosed) {
             port.close();
         }
 
-        application.kill();
+        proxy.resetConnections();
 
-        Await.until(() -> stored("a").value().toUtf8().contains(Presence.KEY));
+        awaitMark("a", mark);
+        awaitMarkOfWitness();
         assertThat(stored("a").value().toUtf8()).contains(mark);
+    }
+
+    @Test
+    void a_direct_connection_that_is_shut_down_is_a_crash_even_if_the_port_is_reused() throws Exception {
+        startCluster(1);
+        FaultInjectingProxy proxy = resources.push(FaultInjectingProxy.forServer(cluster.endpoint()));
+        registerUnattended("a");
+        resources.push(attend(proxy.endpoint(), "a"));
+
+        proxy.dropRequests();
+        proxy.shutDownConnections();
+
+        awaitMark("a", "crashed");
+        SnapshotWaiter.awaitAvailable(view, Set.of());
     }
 
     @Test
     void a_client_that_cancels_its_stream_is_not_marked() throws Exception {
         startCluster(1);
-        Client client = registry.connect();
-        resources
-                .push(DiscoveryClient.of(client))
-                .register(request("a", port.getLocalPort()).withLifetime(Lifetime.OTHER_PROCESS))
-                .registered()
-                .join();
-        CompletableFuture<AttendResponse> response = new CompletableFuture<>();
-        try (RequestStream<AttendRequest> stream = client.rpc()
-                .channel()
-                .open(
-                        InstancesGrpc.getAttendMethod(),
-                        new StreamListener<>() {
-                            @Override
-                            public void onMessage(AttendResponse message) {
-                                response.complete(message);
-                            }
-
-                            @Override
-                            public void onEnd(Optional<CallFailedException> failure) {
-                                failure.ifPresent(response::completeExceptionally);
-                            }
-                        },
-                        LeaderRequirement.NOT_REQUIRED)) {
-            stream.send(AttendRequest.newBuilder().setLease(stored("a").lease()).build());
-            stream.request(1);
-            response.join();
-        }
+        registerUnattended("a");
+        attend(cluster.endpoint(), "a").close();
         awaitMarkOfWitness();
         assertThat(stored("a").version()).isEqualTo(1);
+    }
+
+    /** Writes a record that has no stream, and whose marks no registration removes. */
+    private void registerUnattended(String id) {
+        Client client = registry.connect();
+        String record = "{host:'127.0.0.1',ports:{http:%d}}".formatted(port.getLocalPort());
+        client.kv()
+                .put(Put.of("discovery/orders/instances/" + id, record)
+                        .withLease(client.leases().grant(TTL)));
+        view.syncAsync().join();
+    }
+
+    /** Opens a stream for an instance, and declares its connection to be direct. */
+    private RequestStream<AttendRequest> attend(String endpoint, String id) throws IOException {
+        CompletableFuture<AttendResponse> response = new CompletableFuture<>();
+        StreamListener<AttendResponse> listener = new StreamListener<>() {
+            @Override
+            public void onMessage(AttendResponse message) {
+                response.complete(message);
+            }
+
+            @Override
+            public void onEnd(Optional<CallFailedException> failure) {
+                failure.ifPresent(response::completeExceptionally);
+            }
+        };
+        RequestStream<AttendRequest> stream = connect(endpoint)
+                .rpc()
+                .channel()
+                .open(InstancesGrpc.getAttendMethod(), listener, LeaderRequirement.NOT_REQUIRED);
+        stream.send(AttendRequest.newBuilder()
+                .setLease(stored(id).lease())
+                .setDirect(true)
+                .build());
+        stream.request(1);
+        response.join();
+        return stream;
     }
 
     @Test

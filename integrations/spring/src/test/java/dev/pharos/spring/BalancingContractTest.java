@@ -15,10 +15,14 @@ import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.resource.ResourceStack;
 import dev.pharos.testservers.TestApplications;
+import feign.Request;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -31,9 +35,12 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -56,6 +63,7 @@ import org.springframework.http.HttpEntity;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.ResponseEntity;
 import org.springframework.http.client.ClientHttpRequestExecution;
+import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
@@ -76,13 +84,16 @@ class BalancingContractTest {
     private static final String FAILED = "failed";
     private static final String BODY = "order";
     private static final int CALLS = 40;
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
     private static final List<String> SERVICES =
             IntStream.range(0, 60).mapToObj(i -> "service" + i).toList();
     private static final Iterator<String> UNUSED_SERVICES = SERVICES.iterator();
 
     @AutoClose
     private static final ResourceStack SHARED = new ResourceStack();
+
+    /** Short only while an instance hangs, so that no other call fails on a busy machine. */
+    private static volatile Duration timeout = Await.TIMEOUT;
 
     private static Client operator;
     private static ConfigurableApplicationContext application;
@@ -110,32 +121,34 @@ class BalancingContractTest {
 
     interface FeignApi {
         @GetMapping("/")
-        ResponseEntity<Void> get();
+        ResponseEntity<Void> get(Request.Options options);
 
         @PostMapping("/")
-        ResponseEntity<Void> post(String body);
+        ResponseEntity<Void> post(String body, Request.Options options);
     }
 
     @EnableAutoConfiguration
     static class Clients {
-        private static JdkClientHttpRequestFactory requestFactory() {
-            JdkClientHttpRequestFactory factory = new JdkClientHttpRequestFactory(followingRedirects());
-            factory.setReadTimeout(TIMEOUT);
-            return factory;
+        private static ClientHttpRequestFactory withCurrentTimeout(
+                ClientHttpRequestFactory factory, Consumer<Duration> setTimeout) {
+            return (uri, method) -> {
+                setTimeout.accept(timeout);
+                return factory.createRequest(uri, method);
+            };
         }
 
         @Bean
         @LoadBalanced
         RestClient.Builder restClient() {
-            return RestClient.builder().requestFactory(requestFactory());
+            JdkClientHttpRequestFactory factory = new JdkClientHttpRequestFactory(followingRedirects());
+            return RestClient.builder().requestFactory(withCurrentTimeout(factory, factory::setReadTimeout));
         }
 
         @Bean
         @LoadBalanced
         RestTemplate restTemplate() {
             SimpleClientHttpRequestFactory factory = new SimpleClientHttpRequestFactory();
-            factory.setReadTimeout(TIMEOUT);
-            return new RestTemplate(factory);
+            return new RestTemplate(withCurrentTimeout(factory, factory::setReadTimeout));
         }
 
         @Bean
@@ -160,6 +173,7 @@ class BalancingContractTest {
 
     BalancingContractTest(Adapter adapter) {
         String url = "http://" + service + "/";
+
         this.caller = switch (adapter) {
             case JDK -> jdk(DiscoveryHttpClient.wrap(followingRedirects(), discovery()), url);
             case GRPC -> grpc();
@@ -190,13 +204,16 @@ class BalancingContractTest {
                     return nameIn((method == POST ? request.bodyValue(BODY) : request)
                             .retrieve()
                             .toBodilessEntity()
-                            .block(TIMEOUT));
+                            .block(timeout));
                 };
             case FEIGN -> {
                 FeignApi api = new FeignClientBuilder(application)
                         .forType(FeignApi.class, service)
                         .build();
-                yield method -> nameIn(method == POST ? api.post(BODY) : api.get());
+                yield method -> {
+                    Request.Options options = new Request.Options(timeout, timeout, true);
+                    return nameIn(method == POST ? api.post(BODY, options) : api.get(options));
+                };
             }
             case GATEWAY ->
                 jdk(
@@ -221,9 +238,13 @@ class BalancingContractTest {
                         "--spring.application.name=shop",
                         "--spring.main.web-application-type=reactive",
                         "--spring.cloud.gateway.server.webflux.enabled=true",
-                        "--spring.cloud.openfeign.client.config.default.read-timeout=" + TIMEOUT.toMillis(),
                         "--logging.level.root=off",
                         "--pharos.credentials=" + TestApplications.credentials(directory, "shop", endpoint)));
+    }
+
+    @AfterEach
+    void resetTimeout() {
+        timeout = Await.TIMEOUT;
     }
 
     private static DiscoveryClient discovery() {
@@ -253,7 +274,7 @@ class BalancingContractTest {
         return method -> {
             HttpResponse<Void> response = client.send(
                     HttpRequest.newBuilder(URI.create(url))
-                            .timeout(TIMEOUT)
+                            .timeout(timeout)
                             .method(
                                     method.name(),
                                     method == POST ? BodyPublishers.ofString(BODY) : BodyPublishers.noBody())
@@ -272,7 +293,7 @@ class BalancingContractTest {
         return method -> ClientCalls.blockingUnaryCall(
                         channel,
                         TestBackend.grpcMethod(method.name()),
-                        CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
+                        CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
                         StringValue.of(BODY))
                 .getValue();
     }
@@ -302,14 +323,19 @@ class BalancingContractTest {
         return backend;
     }
 
+    /** A new instance on a busy machine may really be slow, and is then avoided for a while. */
+    private void awaitEvenShares(HttpMethod method) {
+        Await.until(() -> Set.copyOf(calls(method).subList(CALLS - 4, CALLS)).size() == 2);
+    }
+
     @Test
     void a_request_that_was_never_sent_finds_the_only_live_instance() throws IOException {
         add("live");
         for (int i = 0; i < 8; i++) {
-            TestBackend dead = new TestBackend("dead");
-            String record = dead.record();
-            dead.close();
-            put("instances/dead" + i, record);
+            // A socket that does not listen keeps other processes from taking the port.
+            Socket dead = resources.push(new Socket());
+            dead.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            put("instances/dead" + i, "{host:'127.0.0.1',ports:{http:%d,grpc:%<d}}".formatted(dead.getLocalPort()));
         }
 
         assertThat(calls(POST)).containsOnly("live");
@@ -319,7 +345,7 @@ class BalancingContractTest {
     void a_failed_get_is_repeated_elsewhere_and_its_instance_is_avoided() throws IOException {
         add("well");
         TestBackend failing = add("failing");
-        calls(GET);
+        awaitEvenShares(GET);
         failing.behavior = 500;
         failing.requests.set(0);
 
@@ -350,8 +376,9 @@ class BalancingContractTest {
         add("well");
         TestBackend hanging = add("hanging");
         calls(POST);
-        calls(POST);
+        awaitEvenShares(POST);
         hanging.behavior = TestBackend.HANGS;
+        timeout = Duration.ofSeconds(1);
 
         assertThat(Collections.frequency(calls(POST), FAILED)).isLessThanOrEqualTo(6);
     }

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.RuntimeVersion;
 import com.sun.net.httpserver.HttpServer;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.Put;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.catalog.ServiceCatalog;
@@ -15,8 +17,10 @@ import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.formats.internal.ApplicationRole;
 import dev.pharos.formats.internal.ApplicationRole.Grant;
+import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.Presence;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.spring.internal.connection.PharosStartupException;
 import dev.pharos.spring.internal.discovery.PharosDiscoveryClient;
@@ -207,6 +211,30 @@ class DiscoveryTest extends ApplicationFixture {
 
         heavy.close();
         assertThat(callStock(http, 20)).doesNotContain("heavy");
+    }
+
+    @Test
+    @Tag("long")
+    void a_suspect_is_the_last_resort_unless_a_filter_might_have_excluded_it() throws Exception {
+        grant(Grant.CALLS, "stock");
+        Registration registration = stock("suspect", 200, 100);
+        String key = "discovery/stock/instances/suspect";
+        ServiceInstance suspect = Presence.SUSPECT.applyTo(DiscoveryJsonCodec.decodeInstance(
+                "stock",
+                "suspect",
+                client.kv().get(Get.key(key)).first().orElseThrow().value()));
+        registration.close();
+        stock("broken", 503, 100);
+        client.kv()
+                .put(Put.of(
+                        key,
+                        DiscoveryJsonCodec.encode(
+                                suspect.withAttributes(suspect.attributes().with("hint", "canary")))));
+        RestClient http = startWeb(Web.class).getBean(RestClient.Builder.class).build();
+        assertThat(callStock(http, 3)).containsOnly("broken");
+
+        client.kv().put(Put.of(key, DiscoveryJsonCodec.encode(suspect)));
+        await().until(() -> callStock(http, 1).contains("suspect"));
     }
 
     @Test

@@ -64,6 +64,23 @@ public final class FaultInjectingProxy implements AutoCloseable {
         sockets.forEach(FaultInjectingProxy::close);
     }
 
+    /** Ends all connections with a reset. */
+    public void resetConnections() throws IOException {
+        for (Socket socket : sockets) {
+            socket.setSoLinger(true, 0);
+        }
+        breakConnections();
+    }
+
+    /** Sends a FIN on all connections to the server. Closing a socket would send a reset if it had unread data. */
+    public void shutDownConnections() throws IOException {
+        for (Socket socket : sockets) {
+            if (server.equals(socket.getRemoteSocketAddress())) {
+                socket.shutdownOutput();
+            }
+        }
+    }
+
     /** Breaks all connections and rejects new ones until {@link #heal}. */
     public synchronized void block() {
         isBlocked = true;
