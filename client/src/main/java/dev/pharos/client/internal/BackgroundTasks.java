@@ -99,8 +99,8 @@ public final class BackgroundTasks {
                     new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS));
         }
 
-        /** Records a failed attempt. */
-        public synchronized void failed(Throwable thrown) {
+        @GuardedBy("this")
+        private void failed(Throwable thrown) {
             Throwable cause = CompletionCause.of(thrown);
             if (isClosed || isClientClosed(cause)) {
                 return;

@@ -143,7 +143,7 @@ final class BackgroundCampaign {
         if (isClosing()) {
             end.complete(null);
         } else if (campaigns && failure != null) {
-            campaignAfter(backoff.after(failure));
+            campaignAfter(backoff.afterFailure());
         } else if (campaigns) {
             backoff.reset();
             campaign();

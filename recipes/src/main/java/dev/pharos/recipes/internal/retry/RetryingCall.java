@@ -62,7 +62,7 @@ public final class RetryingCall<A> {
         RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
         return start(
                 failure -> failure.isTransient() && mayRetry.getAsBoolean()
-                        ? Optional.of(client.dispatcher().dispatch(backoff.after(failure)))
+                        ? Optional.of(client.dispatcher().dispatch(backoff.afterFailure()))
                         : Optional.empty(),
                 request);
     }

@@ -242,7 +242,7 @@ public final class RetryingCommitter {
                     && call.isTransient()
                     && mayRetry.getAsBoolean()) {
                 Runnable next = ambiguous ? this::findToken : this::send;
-                detach(backoff.after(call).thenRunAsync(next, executor));
+                detach(backoff.afterFailure().thenRunAsync(next, executor));
             } else {
                 fence.settleEventually();
                 response.completeExceptionally(ambiguous ? RetryingCall.toUnknownOutcome(cause) : cause);

@@ -23,9 +23,9 @@ final class RetryBackoffTest {
     @Test
     void after_a_reset_the_delay_is_short_again() {
         for (int times = 0; times < 30; times++) {
-            assertThat(backoff.after(new IllegalStateException("refused"))).isNotCancelled();
+            assertThat(backoff.afterFailure()).isNotCancelled();
         }
         backoff.reset();
-        assertThat(backoff.after(new IllegalStateException("refused"))).succeedsWithin(TIMEOUT);
+        assertThat(backoff.afterFailure()).succeedsWithin(TIMEOUT);
     }
 }
