@@ -44,10 +44,10 @@ public final class RecipesMain {
             "network-delay",
             "visit");
 
-    /** Below the range of ephemeral ports. */
     private static final Map<String, String> SERVERS =
             Map.of("A", "ZooKeeper", "B", "Pharos", "C", "Redis", "D", "Redis with syncs");
 
+    /** Below the range of ephemeral ports. */
     private static final int FIRST_PORT = 13_900;
 
     private static final PrintStream OUT =
