@@ -1,5 +1,7 @@
 package dev.pharos.app;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
@@ -163,12 +165,13 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
         try {
             probe(timeout);
             problems.addAll(missingPermissions(timeout));
-
         } catch (CallFailedException failure) {
             problems.add(String.valueOf(failure.getMessage()));
         }
-        // Denials are already listed, once for each remedy.
-        problems.addAll(client().background().problems(rejection -> rejection.is(EtcdError.PERMISSION_DENIED)));
+        // One missing permission makes many tasks fail. Denials are listed by task only if nothing above explains them.
+        boolean isExplained = !problems.isEmpty();
+        problems.addAll(
+                client().background().problems(rejection -> isExplained && rejection.is(EtcdError.PERMISSION_DENIED)));
         client().rpc().channel().credentialsProblem().ifPresent(problems::add);
         configs.forEach(config -> config.problem().ifPresent(problems::add));
         return new PharosHealth(problems);
@@ -212,7 +215,9 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
      * in progress. Call it before you close resources that the handlers use.
      */
     public void stopWorkers() {
-        session.ifOpen().ifPresent(open -> Futures.awaitCompletion(open.stopWorkers(), WORKER_TIMEOUT));
+        session.ifOpen()
+                .ifPresent(open ->
+                        Futures.awaitCompletion(SessionPositions.of(open).stopWorkers(), WORKER_TIMEOUT));
     }
 
     /**
@@ -224,6 +229,7 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
     public synchronized void close() {
         try {
             discovery.ifOpen().ifPresent(DiscoveryClient::deregisterAll);
+            session.ifOpen().ifPresent(open -> detach(SessionPositions.of(open).drain()));
             stopWorkers();
         } finally {
             session.ifOpen().ifPresent(open -> SessionPositions.of(open).closeSession(SessionPositions.CLOSE_TIMEOUT));

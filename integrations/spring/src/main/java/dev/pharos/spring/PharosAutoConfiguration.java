@@ -147,16 +147,18 @@ public final class PharosAutoConfiguration {
         return new SwappableProperties(beans, fromBootstrap(bootstrap, ImportedConfig.class) != null);
     }
 
-    /** The handlers of queues use beans that are destroyed before the bean {@code pharos} is. */
+    /** Handlers and holders are told first, because Spring waits for their threads and destroys their beans. */
     @Bean
-    ApplicationListener<ContextClosedEvent> pharosWorkerShutdown(
-            Pharos pharos, ConfigurableApplicationContext context) {
+    ApplicationListener<ContextClosedEvent> pharosShutdown(
+            Pharos pharos, Leaderships leaderships, ConfigurableApplicationContext context) {
         return event -> {
             if (context.equals(event.getApplicationContext())) {
                 // Spring may cancel the schedules only after this wait, and jobs would start meanwhile.
                 context.getBeansOfType(ScheduledTaskHolder.class, false, false)
                         .values()
                         .forEach(holder -> holder.getScheduledTasks().forEach(task -> task.cancel(false)));
+                leaderships.beginStop();
+                SessionPositions.drainAll(pharos.client());
                 pharos.stopWorkers();
             }
         };

@@ -8,6 +8,8 @@ import dev.pharos.app.Pharos;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
+import dev.pharos.client.kv.Txn;
+import dev.pharos.recipes.election.Leadership;
 import dev.pharos.recipes.lock.DistributedLock;
 import dev.pharos.recipes.lock.LockHandle;
 import dev.pharos.recipes.lock.LockLostException;
@@ -302,6 +304,36 @@ class CoordinationTest extends ApplicationFixture {
         await().until(() -> !stopping.isAlive()
                 || Stream.of(stopping.getStackTrace())
                         .anyMatch(frame -> frame.getMethodName().equals("timedWait")));
+    }
+
+    @Test
+    void a_stop_tells_running_methods_and_lets_them_finish() throws InterruptedException {
+        ConfigurableApplicationContext application = start(Jobs.class);
+        Jobs jobs = application.getBean(Jobs.class);
+        NamedLocks locks = application.getBean(NamedLocks.class);
+        Leaderships leaderships = application.getBean(Leaderships.class);
+        await().until(() -> leaderships.held("orders").isPresent());
+        Thread stopping = new Thread(application::close);
+        List<String> runs = new ArrayList<>();
+
+        jobs.plan(() -> jobs.report(() -> {
+            Leadership leadership = leaderships.held("orders").orElseThrow();
+            stopping.start();
+            leadership.lost().join();
+            assertThat(leaderships.held("orders")).isEmpty();
+            locks.held("report").lost().join();
+
+            assertThat(client.kv()
+                            .commit(Txn.when(
+                                    leadership.guard(), locks.held("report").guard()))
+                            .succeeded())
+                    .isTrue();
+            jobs.plan(() -> runs.add("nested leader"));
+            return jobs.report(() -> runs.add("nested lock"));
+        }));
+
+        stopping.join();
+        assertThat(runs).containsExactly("nested leader", "nested lock");
     }
 
     @Test

@@ -7,6 +7,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.contention.SessionPositions;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.Session;
@@ -75,6 +76,13 @@ public final class LeaderLatch implements AutoCloseable {
     /** The threads that were last told that this latch leads. A shutdown assumes that they act on it. */
     @GuardedBy("this")
     private final Set<Thread> leadingThreads = Collections.newSetFromMap(new WeakHashMap<>());
+
+    /** Whether the application asks for the leadership, so that it notices a shutdown. */
+    @GuardedBy("this")
+    private boolean isPolled;
+
+    @GuardedBy("this")
+    private @Nullable Thread awaitingThread;
 
     private boolean closed;
     private boolean silent;
@@ -155,6 +163,7 @@ public final class LeaderLatch implements AutoCloseable {
 
     /** Returns the current leadership, whose guard protects writes, or empty if this latch is not the leader. */
     public synchronized Optional<Leadership> leadership() {
+        isPolled = true;
         Optional<Leadership> held = held();
         if (held.isEmpty()) {
             leadingThreads.remove(Thread.currentThread());
@@ -165,6 +174,7 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     private synchronized void onAwaited() {
+        awaitingThread = Thread.currentThread();
         leadingThreads.add(Thread.currentThread());
     }
 
@@ -251,9 +261,22 @@ public final class LeaderLatch implements AutoCloseable {
                 .thenCompose(notified -> requested.isDone()
                                 || leadership.position().whenHoldEnded().isDone()
                         ? CompletableFuture.completedFuture(null)
-                        : SessionPositions.of(campaign.election().session()).whenIdle(this::leadingThreads))
+                        : whenWorkEnded(leadership.position(), requested))
                 .thenCompose(
                         notified -> requested.getNow(Leadership::resignAsync).apply(leadership));
+    }
+
+    /**
+     * In a shutdown, completes when the latch may resign. An application that has only awaited the leadership cannot
+     * notice the shutdown, and may have passed the work to other threads, so it has to close the latch itself.
+     */
+    private synchronized CompletableFuture<Void> whenWorkEnded(QueuePosition position, CompletableFuture<?> requested) {
+
+        if (isPolled || !listeners.isEmpty() || awaitingThread == null) {
+            return SessionPositions.of(position.session()).whenIdle(this::leadingThreads);
+        }
+        position.setOwner(awaitingThread);
+        return CompletableFuture.anyOf(requested, position.whenHoldEnded()).thenRun(() -> {});
     }
 
     private synchronized CompletableFuture<Void> stopLeading() {

@@ -13,7 +13,7 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.metrics.RecipeMeter;
 import dev.pharos.recipes.internal.retry.WriteFence;
-import dev.pharos.recipes.internal.telemetry.Envelope;
+import dev.pharos.recipes.internal.telemetry.MessageEnvelope;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
@@ -42,13 +42,13 @@ public final class ClaimedItem implements AutoCloseable {
     private final KeepAliveLease lease;
     private final String id;
     private final Bytes stored;
-    private final Envelope envelope;
+    private final MessageEnvelope envelope;
     private final long attempts;
 
     /** The revision at which the item was claimed. */
     private final long revision;
 
-    private volatile boolean ended;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /** Completes with true on expiry, and with false to stop the timer, because cancelling would cost an exception. */
     private final AtomicReference<CompletableFuture<Boolean>> timeout =
@@ -60,7 +60,7 @@ public final class ClaimedItem implements AutoCloseable {
         this.lease = lease;
         this.id = id;
         this.stored = value;
-        this.envelope = Envelope.decode(value);
+        this.envelope = MessageEnvelope.decode(value);
         this.attempts = attempts;
         this.revision = revision;
         extendTimeout(context.options().claimTimeout());
@@ -94,7 +94,7 @@ public final class ClaimedItem implements AutoCloseable {
 
     /** Returns whether this consumer is known to still have the claim. Sends no request. */
     public boolean isHeld() {
-        return !ended && !lease.remaining().isZero();
+        return !isEnded() && !lease.remaining().isZero();
     }
 
     /** Restarts the claim timeout with this duration. */
@@ -102,7 +102,7 @@ public final class ClaimedItem implements AutoCloseable {
         CompletableFuture<Boolean> next = new CompletableFuture<>();
         timeout.getAndSet(next).complete(false);
         // If the claim ends after this check, it stops the new timeout.
-        if (!ended && time.compareTo(QueueOptions.FOREVER) < 0) {
+        if (!isEnded() && time.compareTo(QueueOptions.FOREVER) < 0) {
             detach(next.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS)
                     .thenAccept(isOver -> {
                         if (isOver) {
@@ -192,17 +192,18 @@ public final class ClaimedItem implements AutoCloseable {
     public CompletableFuture<Void> failAsync(String reason) {
         context.telemetry().record(RecipeMeter.QUEUE_FAILURES, 1);
         if (attempts >= context.options().maxAttempts()) {
-            LOG.log(
-                    System.Logger.Level.ERROR,
-                    "the item {0} of {1} becomes a dead letter: {2}",
-                    id,
-                    keys.name(),
-                    reason);
-            return releaseWith(
+            Txn move = Txn.of(
                     Delete.key(keys.itemKey(id)),
                     Delete.key(keys.attemptsKey(id)),
                     put(keys.deadKey(id)),
                     Put.of(keys.reasonKey(id), reason));
+            return ignoringLoss(context.dispatch(endClaim(move))
+                    .thenRun(() -> LOG.log(
+                            System.Logger.Level.ERROR,
+                            "the item {0} of {1} has become a dead letter: {2}",
+                            id,
+                            keys.name(),
+                            reason)));
         }
         int doublings = (int) Math.min(attempts - 1, MAX_DOUBLINGS);
         return retryAfterAsync(context.options().retryDelay().multipliedBy(1L << doublings));
@@ -225,11 +226,15 @@ public final class ClaimedItem implements AutoCloseable {
     }
 
     private void onEnded() {
-        ended = true;
+        ended.complete(null);
         Objects.requireNonNull(timeout.get()).complete(false);
     }
 
     boolean isEnded() {
+        return ended.isDone();
+    }
+
+    CompletableFuture<Void> whenEnded() {
         return ended;
     }
 
@@ -243,7 +248,11 @@ public final class ClaimedItem implements AutoCloseable {
     }
 
     private CompletableFuture<Void> releaseWith(Operation... operations) {
-        return context.dispatch(endClaim(Txn.of(operations))).handle((isApplied, failure) -> {
+        return ignoringLoss(context.dispatch(endClaim(Txn.of(operations))));
+    }
+
+    private static CompletableFuture<Void> ignoringLoss(CompletableFuture<?> release) {
+        return release.handle((done, failure) -> {
             if (failure == null || CompletionCause.of(failure) instanceof ClaimLostException) {
                 return null;
             }
@@ -276,7 +285,7 @@ public final class ClaimedItem implements AutoCloseable {
     /** Releases the item in the background, unless the claim has already ended. This method is idempotent. */
     @Override
     public void close() {
-        if (!ended) {
+        if (!isEnded()) {
             detach(releaseInBackground());
         }
     }

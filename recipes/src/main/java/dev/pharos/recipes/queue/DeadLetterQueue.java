@@ -10,7 +10,7 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.recipes.internal.telemetry.Envelope;
+import dev.pharos.recipes.internal.telemetry.MessageEnvelope;
 import dev.pharos.wire.value.Bytes;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ public final class DeadLetterQueue {
     private DeadLetter letter(KeyValue pair, Map<String, String> reasons) {
         String id = QueueKeys.removePrefix(keys.deadPrefix(), pair.key());
         return new DeadLetter(
-                id, Envelope.decode(pair.value()).value(), reasons.getOrDefault(id, ""), pair.modRevision());
+                id, MessageEnvelope.decode(pair.value()).value(), reasons.getOrDefault(id, ""), pair.modRevision());
     }
 
     /**
@@ -57,7 +57,8 @@ public final class DeadLetterQueue {
      * @return false if the dead letter no longer exists
      */
     public boolean requeue(DeadLetter letter) {
-        Put item = Put.of(Bytes.fromUtf8(keys.itemKey(letter.id())), new Envelope(Map.of(), letter.value()).encode());
+        Put item = Put.of(
+                Bytes.fromUtf8(keys.itemKey(letter.id())), new MessageEnvelope(Map.of(), letter.value()).encode());
         return remove(letter, item, Put.of(keys.additionsKey(), ""));
     }
 

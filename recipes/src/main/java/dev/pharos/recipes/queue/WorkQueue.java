@@ -1,10 +1,13 @@
 package dev.pharos.recipes.queue;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.recipes.Codec;
+import dev.pharos.recipes.internal.contention.ReleasingFutures;
+import dev.pharos.recipes.internal.contention.SessionPositions;
 import dev.pharos.recipes.internal.telemetry.Telemetry;
 import dev.pharos.recipes.session.Session;
 import java.time.Duration;
@@ -156,6 +159,17 @@ public final class WorkQueue implements AutoCloseable {
 
     /** Asynchronous variant of {@link #poll}. Cancelling the future leaves no item claimed. */
     public CompletableFuture<Optional<ClaimedItem>> pollAsync(Duration timeout) {
+        Thread caller = Thread.currentThread();
+        return ReleasingFutures.map(
+                claim(timeout),
+                found -> {
+                    found.ifPresent(item -> SessionPositions.of(session()).addClaim(item.whenEnded(), caller));
+                    return found;
+                },
+                late -> late.ifPresent(item -> detach(item.releaseUndelivered())));
+    }
+
+    CompletableFuture<Optional<ClaimedItem>> claim(Duration timeout) {
         return pending(timeout, dispatcher::poll);
     }
 

@@ -35,8 +35,7 @@ public final class WorkerPool implements AutoCloseable {
         this.workers = Stream.generate(QueueWorker::new).limit(count).toList();
         this.task = queue.session().client().background().newTask(() -> "the worker pool of " + queue);
         whenDone(terminated(), (done, failure) -> task.close());
-        SessionPositions.of(queue.session());
-        queue.session().addWorkers(this::closeAsync, terminated());
+        SessionPositions.of(queue.session()).addWorkers(this::closeAsync, terminated());
         workers.forEach(QueueWorker::takeNext);
     }
 
@@ -84,7 +83,7 @@ public final class WorkerPool implements AutoCloseable {
         private boolean hasFailed;
 
         void takeNext() {
-            CompletableFuture<Optional<ClaimedItem>> next = queue.pollAsync(hasFailed ? Duration.ZERO : POLL_TIMEOUT);
+            CompletableFuture<Optional<ClaimedItem>> next = queue.claim(hasFailed ? Duration.ZERO : POLL_TIMEOUT);
             polling = next;
             if (stopped) {
                 next.cancel(false);

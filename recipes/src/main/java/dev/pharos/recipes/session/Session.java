@@ -17,13 +17,10 @@ import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +59,6 @@ public final class Session implements AutoCloseable {
 
     private final Client client;
     private final Attachments attachments = new Attachments();
-    private final Map<Supplier<CompletableFuture<?>>, CompletableFuture<?>> workerStops = new ConcurrentHashMap<>();
     private final Duration ttl;
     private final OnLoss onLoss;
     private final Executor callbacks;
@@ -226,39 +222,6 @@ public final class Session implements AutoCloseable {
     @Internal
     public Attachments attachments() {
         return attachments;
-    }
-
-    /**
-     * Registers work that should end before this session is closed.
-     *
-     * @hidden
-     */
-    @Internal
-    public void addWorkers(Supplier<CompletableFuture<?>> stop, CompletableFuture<?> ended) {
-        var unused = workerStops.put(stop, ended);
-        whenDone(ended, (done, failure) -> workerStops.keySet().remove(stop));
-    }
-
-    /**
-     * Stops the registered work, and completes when it has ended.
-     *
-     * @hidden
-     */
-    @Internal
-    public CompletableFuture<Void> stopWorkers() {
-        return CompletableFuture.allOf(workerStops.entrySet().stream()
-                .map(work -> CompletableFuture.allOf(work.getKey().get(), work.getValue()))
-                .toArray(CompletableFuture<?>[]::new));
-    }
-
-    /**
-     * Returns whether registered work is still running.
-     *
-     * @hidden
-     */
-    @Internal
-    public boolean hasWorkers() {
-        return workerStops.values().stream().anyMatch(ended -> !ended.isDone());
     }
 
     /** A write may learn of a loss seconds before the next renewal would. */

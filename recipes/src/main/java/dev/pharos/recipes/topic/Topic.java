@@ -19,6 +19,7 @@ import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.Codec;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.QueuePosition;
+import dev.pharos.recipes.internal.contention.SessionPositions;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.session.Session;
@@ -382,7 +383,7 @@ public final class Topic {
 
         GroupMember start() {
             join();
-            session.addWorkers(this::stop, ended);
+            SessionPositions.of(session).addWorkers(this::stop, ended);
             return this;
         }
 

@@ -18,7 +18,7 @@ import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.internal.retry.RetryingCall;
-import dev.pharos.recipes.internal.telemetry.Envelope;
+import dev.pharos.recipes.internal.telemetry.MessageEnvelope;
 import dev.pharos.recipes.internal.telemetry.Telemetry;
 import dev.pharos.recipes.topic.TopicStorage.Segment;
 import java.lang.System.Logger.Level;
@@ -142,7 +142,7 @@ final class TopicConsumer {
     /** Returns whether the listener accepted all messages. */
     private boolean deliver(List<TopicMessage> messages) {
         for (TopicMessage stored : messages) {
-            Envelope envelope = Envelope.decode(stored.value());
+            MessageEnvelope envelope = MessageEnvelope.decode(stored.value());
             if (!deliver(
                     stored.offset(),
                     envelope.headers(),

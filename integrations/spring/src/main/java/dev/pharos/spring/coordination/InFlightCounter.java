@@ -43,9 +43,24 @@ final class InFlightCounter {
         isClosed = false;
     }
 
+    synchronized void rejectNewWork() {
+        isClosed = true;
+    }
+
     /** Whether no work runs, and none can begin. */
     synchronized boolean isFinished() {
         return isClosed && depths.isEmpty();
+    }
+
+    /** Waits without a timeout until no work runs. */
+    synchronized void awaitIdle() {
+        try {
+            while (!depths.isEmpty()) {
+                wait();
+            }
+        } catch (InterruptedException interruption) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Rejects new work, and waits for running work. Logs a warning if work is still running after the timeout. */

@@ -6,6 +6,7 @@ import dev.pharos.recipes.election.Election;
 import dev.pharos.recipes.election.LeaderLatch;
 import dev.pharos.recipes.election.LeaderLatchListener;
 import dev.pharos.recipes.election.Leadership;
+import dev.pharos.wire.Internal;
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.Map;
@@ -42,6 +43,9 @@ public final class Leaderships implements SmartLifecycle {
     private final InFlightCounter methods = new InFlightCounter();
     private volatile boolean isRunning;
 
+    /** The leaderships that are kept during a shutdown until the running methods have returned. */
+    private final Set<String> finishing = ConcurrentHashMap.newKeySet();
+
     public Leaderships(RecipeScope scope) {
         this.scope = scope;
     }
@@ -77,7 +81,12 @@ public final class Leaderships implements SmartLifecycle {
 
             @Override
             public void notLeader() {
-                LOG.warn(LogMessage.format("This instance has lost the leadership of %s", name));
+                if (finishing.contains(name)) {
+                    // The latch resigns when this listener returns.
+                    methods.awaitIdle();
+                } else {
+                    LOG.warn(LogMessage.format("This instance has lost the leadership of %s", name));
+                }
             }
         });
         latches.put(name, latch);
@@ -101,7 +110,7 @@ public final class Leaderships implements SmartLifecycle {
             return null;
         }
         try {
-            return held(name).isPresent() ? method.run() : null;
+            return held(name).isPresent() || finishing.contains(name) ? method.run() : null;
         } finally {
             methods.end();
             resignIfStopped();
@@ -113,6 +122,7 @@ public final class Leaderships implements SmartLifecycle {
         if (methods.isFinished()) {
             latches.values().forEach(LeaderLatch::close);
             latches.clear();
+            finishing.clear();
         }
     }
 
@@ -130,6 +140,18 @@ public final class Leaderships implements SmartLifecycle {
             methods.open();
             names.forEach(this::campaign);
         }
+    }
+
+    /**
+     * Starts no more methods, and hands the leaderships over as soon as the running ones have returned.
+     *
+     * @hidden
+     */
+    @Internal
+    public void beginStop() {
+        methods.rejectNewWork();
+        latches.keySet().stream().filter(name -> held(name).isPresent()).forEach(finishing::add);
+        resignIfStopped();
     }
 
     @Override

@@ -96,7 +96,7 @@ public final class QueuePosition {
 
     private final CompletableFuture<Optional<QueuePosition>> turn = new CompletableFuture<>();
     private final CompletableFuture<Boolean> holdEnded = new CompletableFuture<>();
-    private final SharedFuture lost = new SharedFuture();
+    private final UnmodifiableFuture lost = new UnmodifiableFuture();
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
     private final AtomicBoolean isWatched = new AtomicBoolean();
 
@@ -115,10 +115,13 @@ public final class QueuePosition {
     private volatile boolean isFirst;
     private volatile boolean wasLost;
     private volatile boolean mustStop;
+    private volatile boolean isTold;
+    private volatile Optional<Thread> owner;
     private volatile CompletableFuture<?> pause = CompletableFuture.completedFuture(null);
 
     QueuePosition(ContenderQueue queue, KeepAliveLease lease, List<String> keys, WaitLimit limit) {
         this.queue = queue;
+        this.owner = limit.thread();
         this.siblings = SessionPositions.of(queue.session());
         this.client = queue.session().client();
         this.lease = lease;
@@ -532,7 +535,15 @@ public final class QueuePosition {
 
     private void tellHolder() {
         mustStop = true;
-        client.dispatcher().serialExecutor().execute(lost::signal);
+        client.dispatcher().serialExecutor().execute(() -> {
+            lost.signal();
+            isTold = true;
+        });
+    }
+
+    /** Returns whether the callbacks of {@link #lost} are due or running. */
+    boolean isTellingHolder() {
+        return mustStop && !isTold;
     }
 
     /** Returns whether the position was lost while it was held. A release may be the first to find that out. */
@@ -696,7 +707,12 @@ public final class QueuePosition {
 
     /** Returns the thread whose blocking call has acquired the position. */
     Optional<Thread> owner() {
-        return limit.thread();
+        return owner;
+    }
+
+    /** Names the thread that works under a position that was acquired in the background. */
+    public void setOwner(Thread thread) {
+        owner = Optional.of(thread);
     }
 
     public Session session() {

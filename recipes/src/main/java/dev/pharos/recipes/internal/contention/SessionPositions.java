@@ -1,8 +1,8 @@
 package dev.pharos.recipes.internal.contention;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.ShutdownHook;
@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,6 +63,13 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
     /** During a shutdown, new contenders wait outside their queue. An exception would break other shutdown hooks. */
     private final Map<Kind, CompletableFuture<Void>> gates = new ConcurrentHashMap<>();
 
+    /** The action that stops each worker pool or group member, and the end of its work. */
+    private final Map<Supplier<CompletableFuture<?>>, CompletableFuture<?>> workers = new ConcurrentHashMap<>();
+
+    /** The end of each queue item that the application has polled itself, and the thread that has polled it. */
+    private final Map<CompletableFuture<?>, Thread> claims = new ConcurrentHashMap<>();
+
+    private volatile boolean isDraining;
     private volatile @Nullable Thread closingThread;
 
     /** Makes a waiter leave its queue, and wait at the gate instead. */
@@ -70,15 +78,14 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
     }
 
     /** Marks a client whose sessions are closed by a framework, after the work that needs them. */
-    private record Managed() {}
+    private record Managed(Set<SessionPositions> sessions) {}
 
     /** The session of the locks that are created with only a client. */
     private record SharedSession(Session session) implements Subscription {
         @Override
         public void close() {
             // Only a framework waits for holders. If an application closes its client under a lock, the lock expires.
-            if (session.client().attachments().find(Managed.class).isPresent()
-                    || !of(session).hasHolder(any -> true)) {
+            if (managerOf(session.client()).isPresent() || !of(session).hasHolder(any -> true)) {
                 of(session).closeSession(CLOSE_TIMEOUT);
             }
         }
@@ -89,20 +96,27 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
     }
 
     /** Returns the positions of a session, which takes part in the shutdown of the JVM from now on. */
-    @CanIgnoreReturnValue
     public static SessionPositions of(Session session) {
         return session.attachments().get(SessionPositions.class, () -> {
             SessionPositions created = new SessionPositions(session);
-            if (session.client().attachments().find(Managed.class).isEmpty()) {
-                ShutdownHook.add(created);
-            }
+            managerOf(session.client())
+                    .ifPresentOrElse(managed -> managed.sessions().add(created), () -> ShutdownHook.add(created));
             Subscription unused = session.addListener(created);
             return created;
         });
     }
 
     public static void disableShutdownHook(Client client) {
-        client.attachments().get(Managed.class, Managed::new);
+        client.attachments().get(Managed.class, () -> new Managed(ConcurrentHashMap.newKeySet()));
+    }
+
+    private static Optional<Managed> managerOf(Client client) {
+        return client.attachments().find(Managed.class);
+    }
+
+    /** Starts the first step of the hook, for a framework that has disabled it. */
+    public static void drainAll(Client client) {
+        managerOf(client).ifPresent(managed -> managed.sessions().forEach(positions -> detach(positions.drain())));
     }
 
     /** Returns the session that lives as long as a client, and opens it on first use. */
@@ -143,6 +157,9 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
                 unwatched.remove(position);
                 position.watchKey();
             }
+        }
+        if (isDraining) {
+            stopLongHolders();
         }
         isSweepScheduled.set(false);
         scheduleSweep();
@@ -200,6 +217,7 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
     @Override
     public void onSessionEnded() {
         ShutdownHook.remove(this);
+        managerOf(session.client()).ifPresent(managed -> managed.sessions().remove(this));
         positions.forEach(position -> position.onLeaseLost("the session was closed"));
         positions.clear();
         gates.values().forEach(gate -> gate.complete(null));
@@ -231,19 +249,55 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
                         && condition.test(position));
     }
 
+    /** Registers work that should end before the session's locks are released. */
+    public void addWorkers(Supplier<CompletableFuture<?>> stop, CompletableFuture<?> ended) {
+        var unused = workers.put(stop, ended);
+        whenDone(ended, (done, failure) -> workers.keySet().remove(stop));
+    }
+
+    /** Stops the registered work, and completes when it has ended. */
+    public CompletableFuture<Void> stopWorkers() {
+        return CompletableFuture.allOf(workers.entrySet().stream()
+                .map(work -> CompletableFuture.allOf(work.getKey().get(), work.getValue()))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Registers a queue item that is processed outside a worker pool. */
+    public void addClaim(CompletableFuture<?> ended, Thread thread) {
+        claims.put(ended, thread);
+        whenDone(ended, (done, failure) -> claims.remove(ended));
+    }
+
+    /** Waits only for the current items, because the application may go on polling. */
+    private CompletableFuture<Void> whenClaimsEnded() {
+        List<CompletableFuture<?>> current = List.copyOf(claims.keySet());
+        return whenIdle(
+                () -> current.stream().map(claims::get).filter(Objects::nonNull).toList());
+    }
+
+    private boolean isProcessingItems() {
+        return workers.values().stream().anyMatch(ended -> !ended.isDone())
+                || claims.values().stream().anyMatch(thread -> thread != closingThread);
+    }
+
     @Override
     public CompletableFuture<?> drain() {
-        // Short holders are probably the requests and handlers that the drain lets finish.
+        isDraining = true;
+        stopLongHolders();
+        return CompletableFuture.allOf(stopWorkers(), whenClaimsEnded(), vacate(Kind.ELECTION))
+                .completeOnTimeout(null, DRAIN_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Short holders are probably the requests and handlers that the drain lets finish. */
+    private void stopLongHolders() {
         positions.stream()
                 .filter(position -> position.queue().kind() == Kind.LOCK && position.isLongHeld())
                 .forEach(QueuePosition::requestStop);
-        return CompletableFuture.allOf(session.stopWorkers(), vacate(Kind.ELECTION))
-                .completeOnTimeout(null, DRAIN_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
     public CompletableFuture<?> release() {
-        return CompletableFuture.allOf(session.stopWorkers(), vacate(Kind.ELECTION), vacate(Kind.LOCK))
+        return CompletableFuture.allOf(stopWorkers(), vacate(Kind.ELECTION), vacate(Kind.LOCK))
                 .thenCompose(stopped -> whenAllReleased());
     }
 
@@ -253,15 +307,21 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
                 .completeOnTimeout(null, QueuePosition.RELEASE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static boolean mayBeInUse(QueuePosition position) {
+    /** Waiting for the holder of a lost position would only delay an application that exits because of the loss. */
+    private static boolean isWorthWaitingFor(QueuePosition position) {
         // Permits may be passed between threads.
-        return position.queue().admission().isPresent()
-                || position.owner().map(SessionPositions::mayBeWorking).orElse(true);
+        return position.state() == State.HELD
+                && (position.queue().admission().isPresent()
+                        || position.isTellingHolder()
+                        || position.owner().map(SessionPositions::mayBeWorking).orElse(true));
     }
 
     @Override
     public void resume() {
-        gates.getOrDefault(Kind.LOCK, DONE).complete(null);
+        if (closingThread == null) {
+            isDraining = false;
+            gates.getOrDefault(Kind.LOCK, DONE).complete(null);
+        }
     }
 
     /**
@@ -271,7 +331,7 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
     public void closeSession(Duration timeout) {
         closingThread = Thread.currentThread();
         Futures.awaitCompletion(drain().exceptionally(sessionEnded -> null).thenCompose(drained -> release()), timeout);
-        if (hasHolder(position -> !isOfClosingThread(position)) || session.hasWorkers()) {
+        if (hasHolder(position -> !isOfClosingThread(position)) || isProcessingItems()) {
             System.getLogger(Session.class.getName())
                     .log(
                             System.Logger.Level.WARNING,
@@ -304,7 +364,7 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
                 }
             }
             return !hasHolder(position ->
-                    position.queue().kind() == kind && !isOfClosingThread(position) && mayBeInUse(position));
+                    position.queue().kind() == kind && !isOfClosingThread(position) && isWorthWaitingFor(position));
         });
     }
 

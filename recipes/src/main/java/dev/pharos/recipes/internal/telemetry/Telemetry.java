@@ -76,7 +76,7 @@ public record Telemetry(Client client, String name) {
     public <T> CompletableFuture<T> send(Bytes value, Function<Bytes, CompletableFuture<T>> store) {
         Map<String, String> headers = new TreeMap<>();
         Span span = start(Activity.SEND, headers);
-        CompletableFuture<T> stored = store.apply(new Envelope(headers, value).encode());
+        CompletableFuture<T> stored = store.apply(new MessageEnvelope(headers, value).encode());
         whenDone(stored, (result, failure) -> span.end(failure));
         return stored;
     }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * The stored form of a queue item or topic message. A value without headers is stored as it is. Otherwise, one line
  * with a marker and the URL-encoded headers precedes it.
  */
-public record Envelope(Map<String, String> headers, Bytes value) {
+public record MessageEnvelope(Map<String, String> headers, Bytes value) {
     private static final Bytes MARKER = Bytes.fromUtf8("\0pharos?");
 
     public Bytes encode() {
@@ -29,13 +29,13 @@ public record Envelope(Map<String, String> headers, Bytes value) {
     }
 
     /** Anything that is not a valid envelope is a plain value, because any client may have written it. */
-    public static Envelope decode(Bytes stored) {
+    public static MessageEnvelope decode(Bytes stored) {
         int end = stored.startsWith(MARKER) ? MARKER.length() : stored.length();
         while (end < stored.length() && stored.byteAt(end) != '\n') {
             end++;
         }
         if (end == stored.length()) {
-            return new Envelope(Map.of(), stored);
+            return new MessageEnvelope(Map.of(), stored);
         }
         try {
             Map<String, String> headers = new HashMap<>();
@@ -45,9 +45,9 @@ public record Envelope(Map<String, String> headers, Bytes value) {
                     .split(stored.slice(MARKER.length(), end).toUtf8())
                     .forEach((name, text) ->
                             headers.put(URLDecoder.decode(name, UTF_8), URLDecoder.decode(text, UTF_8)));
-            return new Envelope(headers, stored.slice(end + 1));
+            return new MessageEnvelope(headers, stored.slice(end + 1));
         } catch (IllegalArgumentException malformed) {
-            return new Envelope(Map.of(), stored);
+            return new MessageEnvelope(Map.of(), stored);
         }
     }
 }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  * A future that is given to all callers, so that polling it costs no memory. No caller can complete or cancel it for
  * the others.
  */
-final class SharedFuture extends CompletableFuture<Void> {
+final class UnmodifiableFuture extends CompletableFuture<Void> {
     void signal() {
         super.complete(null);
     }
