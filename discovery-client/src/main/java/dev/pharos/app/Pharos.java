@@ -21,6 +21,7 @@ import dev.pharos.recipes.config.SharedConfig;
 import dev.pharos.recipes.internal.config.DiskCache;
 import dev.pharos.recipes.internal.contention.SessionPositions;
 import dev.pharos.recipes.session.Session;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.error.EtcdError;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -168,8 +169,8 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
         } catch (CallFailedException failure) {
             problems.add(String.valueOf(failure.getMessage()));
         }
-        // One missing permission makes many tasks fail. Denials are listed by task only if nothing above explains them.
-        boolean isExplained = !problems.isEmpty();
+        // One missing permission makes many tasks fail. Denials are listed by task only if none has named a key.
+        boolean isExplained = !deniedKeys().isEmpty();
         problems.addAll(
                 client().background().problems(rejection -> isExplained && rejection.is(EtcdError.PERMISSION_DENIED)));
         client().rpc().channel().credentialsProblem().ifPresent(problems::add);
@@ -188,11 +189,15 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
         }
     }
 
-    private Collection<String> missingPermissions(Duration timeout) {
+    private List<KeyAccess> deniedKeys() {
         String optional = RegistryAccess.startOfNameSearch(options.discovery().keys());
-        List<KeyAccess> denied = client().rpc().channel().deniedWithin(DENIAL_RETENTION).stream()
+        return client().rpc().channel().deniedWithin(DENIAL_RETENTION).stream()
                 .filter(access -> !access.keys().key().toUtf8().endsWith(optional))
                 .toList();
+    }
+
+    private Collection<String> missingPermissions(Duration timeout) {
+        List<KeyAccess> denied = deniedKeys();
         if (denied.isEmpty()) {
             return List.of();
         }
@@ -221,6 +226,17 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
     }
 
     /**
+     * Tells leaders and long-running holders of locks to stop, and {@linkplain #stopWorkers stops the workers}.
+     *
+     * @hidden
+     */
+    @Internal
+    public void drainRecipes() {
+        session.ifOpen().ifPresent(open -> detach(SessionPositions.of(open).drain()));
+        stopWorkers();
+    }
+
+    /**
      * Drains the registered instances, {@linkplain #stopWorkers stops the queue workers}, and then releases all locks
      * and leaderships. Other threads that hold one are told to stop, and get ten seconds for that. If they need longer,
      * the lease is left to expire. This method is idempotent.
@@ -229,8 +245,7 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
     public synchronized void close() {
         try {
             discovery.ifOpen().ifPresent(DiscoveryClient::deregisterAll);
-            session.ifOpen().ifPresent(open -> detach(SessionPositions.of(open).drain()));
-            stopWorkers();
+            drainRecipes();
         } finally {
             session.ifOpen().ifPresent(open -> SessionPositions.of(open).closeSession(SessionPositions.CLOSE_TIMEOUT));
             session.close().ifPresent(Session::close);

@@ -74,15 +74,20 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnBooleanProperty(name = "pharos.enabled", matchIfMissing = true)
 @EnableConfigurationProperties({PharosProperties.class, ConfigProperties.class, ConfigProperties.Start.class})
 public final class PharosAutoConfiguration {
-    /** Spring Cloud makes the bootstrap context a bean. Tests can create contexts that have no bootstrap context. */
-    private static <T> @Nullable T fromBootstrap(ObjectProvider<BootstrapContext> bootstrap, Class<T> type) {
-        BootstrapContext context = bootstrap.getIfUnique();
-        return context == null ? null : context.getOrElse(type, null);
+    /**
+     * Spring Cloud makes the bootstrap context a bean. Tests can create contexts that have none. That of a parent is
+     * ignored, because this context would close the parent's clients.
+     */
+    private static <T> @Nullable T fromBootstrap(ConfigurableListableBeanFactory beans, Class<T> type) {
+        return beans.getBeansOfType(BootstrapContext.class, false, false).values().stream()
+                .findFirst()
+                .map(context -> context.getOrElse(type, null))
+                .orElse(null);
     }
 
     @Bean
-    ClientFactory pharosClientFactory(ObjectProvider<BootstrapContext> bootstrap) {
-        return Objects.requireNonNullElseGet(fromBootstrap(bootstrap, ClientFactory.class), ClientFactory::new);
+    ClientFactory pharosClientFactory(ConfigurableListableBeanFactory beans) {
+        return Objects.requireNonNullElseGet(fromBootstrap(beans, ClientFactory.class), ClientFactory::new);
     }
 
     @Bean
@@ -142,15 +147,14 @@ public final class PharosAutoConfiguration {
     }
 
     @Bean
-    static SwappableProperties pharosSwappableProperties(
-            ConfigurableListableBeanFactory beans, ObjectProvider<BootstrapContext> bootstrap) {
-        return new SwappableProperties(beans, fromBootstrap(bootstrap, ImportedConfig.class) != null);
+    static SwappableProperties pharosSwappableProperties(ConfigurableListableBeanFactory beans) {
+        return new SwappableProperties(beans, fromBootstrap(beans, ImportedConfig.class) != null);
     }
 
     /** Handlers and holders are told first, because Spring waits for their threads and destroys their beans. */
     @Bean
     ApplicationListener<ContextClosedEvent> pharosShutdown(
-            Pharos pharos, Leaderships leaderships, ConfigurableApplicationContext context) {
+            Leaderships leaderships, ConfigurableApplicationContext context) {
         return event -> {
             if (context.equals(event.getApplicationContext())) {
                 // Spring may cancel the schedules only after this wait, and jobs would start meanwhile.
@@ -158,8 +162,8 @@ public final class PharosAutoConfiguration {
                         .values()
                         .forEach(holder -> holder.getScheduledTasks().forEach(task -> task.cancel(false)));
                 leaderships.beginStop();
-                SessionPositions.drainAll(pharos.client());
-                pharos.stopWorkers();
+                // A parent context goes on using its own bean.
+                context.getBeansOfType(Pharos.class, false, false).values().forEach(Pharos::drainRecipes);
             }
         };
     }
@@ -194,8 +198,8 @@ public final class PharosAutoConfiguration {
     @Bean
     @DependsOn("pharosClientFactory")
     @Nullable
-    ImportedConfig pharosImportedConfig(ObjectProvider<BootstrapContext> bootstrap) {
-        return fromBootstrap(bootstrap, ImportedConfig.class);
+    ImportedConfig pharosImportedConfig(ConfigurableListableBeanFactory beans) {
+        return fromBootstrap(beans, ImportedConfig.class);
     }
 
     @Bean

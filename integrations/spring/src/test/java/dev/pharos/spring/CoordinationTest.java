@@ -45,6 +45,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.integration.leader.Context;
@@ -320,7 +321,7 @@ class CoordinationTest extends ApplicationFixture {
             Leadership leadership = leaderships.held("orders").orElseThrow();
             stopping.start();
             leadership.lost().join();
-            assertThat(leaderships.held("orders")).isEmpty();
+            assertThat(leaderships.held("orders")).contains(leadership);
             locks.held("report").lost().join();
 
             assertThat(client.kv()
@@ -334,6 +335,21 @@ class CoordinationTest extends ApplicationFixture {
 
         stopping.join();
         assertThat(runs).containsExactly("nested leader", "nested lock");
+    }
+
+    @Test
+    void closing_a_child_context_does_not_stop_the_recipes_of_its_parent() throws InterruptedException {
+        ConfigurableApplicationContext parent = start(Jobs.class);
+        Pharos pharos = parent.getBean(Pharos.class);
+        try (Leadership leadership =
+                pharos.election("import").campaignAsync("parent").join()) {
+            try (AnnotationConfigApplicationContext child = new AnnotationConfigApplicationContext()) {
+                child.setParent(parent);
+                child.register(PharosAutoConfiguration.class);
+                child.refresh();
+            }
+            assertThat(leadership.isHeld()).isTrue();
+        }
     }
 
     @Test

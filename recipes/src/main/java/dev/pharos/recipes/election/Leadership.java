@@ -17,6 +17,7 @@ import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.recipes.internal.telemetry.Telemetry;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -91,6 +92,16 @@ public final class Leadership implements AutoCloseable {
      */
     public CompletableFuture<Void> lost() {
         return position.lost();
+    }
+
+    /**
+     * Like {@link #isHeld}, but also true while a shutdown waits for the leader's work.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean isExclusive() {
+        return !position.isLost() && !position.whenHoldEnded().isDone();
     }
 
     /**

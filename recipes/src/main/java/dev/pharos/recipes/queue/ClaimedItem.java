@@ -12,6 +12,7 @@ import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.metrics.RecipeMeter;
+import dev.pharos.recipes.internal.contention.SessionPositions;
 import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.recipes.internal.telemetry.MessageEnvelope;
 import dev.pharos.wire.internal.CompletionCause;
@@ -234,8 +235,9 @@ public final class ClaimedItem implements AutoCloseable {
         return ended.isDone();
     }
 
-    CompletableFuture<Void> whenEnded() {
-        return ended;
+    /** Makes a shutdown wait for this item. */
+    void assignTo(Thread thread, SessionPositions session) {
+        session.addClaim(lease, ended, thread);
     }
 
     /** Whether the item was claimed more often than allowed, because earlier consumers died. */

@@ -163,7 +163,7 @@ public final class WorkQueue implements AutoCloseable {
         return ReleasingFutures.map(
                 claim(timeout),
                 found -> {
-                    found.ifPresent(item -> SessionPositions.of(session()).addClaim(item.whenEnded(), caller));
+                    found.ifPresent(item -> item.assignTo(caller, SessionPositions.of(session())));
                     return found;
                 },
                 late -> late.ifPresent(item -> detach(item.releaseUndelivered())));

@@ -44,7 +44,7 @@ public final class Leaderships implements SmartLifecycle {
     private volatile boolean isRunning;
 
     /** The leaderships that are kept during a shutdown until the running methods have returned. */
-    private final Set<String> finishing = ConcurrentHashMap.newKeySet();
+    private final Map<String, Leadership> finishing = new ConcurrentHashMap<>();
 
     public Leaderships(RecipeScope scope) {
         this.scope = scope;
@@ -81,7 +81,7 @@ public final class Leaderships implements SmartLifecycle {
 
             @Override
             public void notLeader() {
-                if (finishing.contains(name)) {
+                if (finishing(name).isPresent()) {
                     // The latch resigns when this listener returns.
                     methods.awaitIdle();
                 } else {
@@ -95,10 +95,17 @@ public final class Leaderships implements SmartLifecycle {
 
     /**
      * Returns this instance's leadership of the named election, which provides the term and guarded writes. The result
-     * is empty if this instance is not the leader.
+     * is empty if this instance is not the leader. During a shutdown, running leader methods still get the leadership,
+     * but its {@link Leadership#isHeld} is false.
      */
     public Optional<Leadership> held(String name) {
-        return Optional.ofNullable(latches.get(name)).flatMap(LeaderLatch::leadership);
+        return Optional.ofNullable(latches.get(name))
+                .flatMap(LeaderLatch::leadership)
+                .or(() -> finishing(name).filter(kept -> methods.mayBegin()));
+    }
+
+    private Optional<Leadership> finishing(String name) {
+        return Optional.ofNullable(finishing.get(name)).filter(Leadership::isExclusive);
     }
 
     /** Runs the method if this instance leads and isn't stopping. */
@@ -110,7 +117,7 @@ public final class Leaderships implements SmartLifecycle {
             return null;
         }
         try {
-            return held(name).isPresent() || finishing.contains(name) ? method.run() : null;
+            return held(name).isPresent() ? method.run() : null;
         } finally {
             methods.end();
             resignIfStopped();
@@ -150,7 +157,7 @@ public final class Leaderships implements SmartLifecycle {
     @Internal
     public void beginStop() {
         methods.rejectNewWork();
-        latches.keySet().stream().filter(name -> held(name).isPresent()).forEach(finishing::add);
+        latches.forEach((name, latch) -> latch.leadership().ifPresent(held -> finishing.put(name, held)));
         resignIfStopped();
     }
 

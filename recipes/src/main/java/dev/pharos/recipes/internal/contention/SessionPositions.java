@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,8 +65,7 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
     /** The action that stops each worker pool or group member, and the end of its work. */
     private final Map<Supplier<CompletableFuture<?>>, CompletableFuture<?>> workers = new ConcurrentHashMap<>();
 
-    /** The end of each queue item that the application has polled itself, and the thread that has polled it. */
-    private final Map<CompletableFuture<?>, Thread> claims = new ConcurrentHashMap<>();
+    private final Set<Claim> claims = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isDraining;
     private volatile @Nullable Thread closingThread;
@@ -77,15 +75,18 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
         private static final long serialVersionUID = 1;
     }
 
+    /** A queue item that a thread of the application has polled itself. */
+    private record Claim(KeepAliveLease lease, CompletableFuture<?> ended, Thread thread) {}
+
     /** Marks a client whose sessions are closed by a framework, after the work that needs them. */
-    private record Managed(Set<SessionPositions> sessions) {}
+    private record Managed() {}
 
     /** The session of the locks that are created with only a client. */
     private record SharedSession(Session session) implements Subscription {
         @Override
         public void close() {
             // Only a framework waits for holders. If an application closes its client under a lock, the lock expires.
-            if (managerOf(session.client()).isPresent() || !of(session).hasHolder(any -> true)) {
+            if (isManaged(session.client()) || !of(session).hasHolder(any -> true)) {
                 of(session).closeSession(CLOSE_TIMEOUT);
             }
         }
@@ -99,24 +100,20 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
     public static SessionPositions of(Session session) {
         return session.attachments().get(SessionPositions.class, () -> {
             SessionPositions created = new SessionPositions(session);
-            managerOf(session.client())
-                    .ifPresentOrElse(managed -> managed.sessions().add(created), () -> ShutdownHook.add(created));
+            if (!isManaged(session.client())) {
+                ShutdownHook.add(created);
+            }
             Subscription unused = session.addListener(created);
             return created;
         });
     }
 
     public static void disableShutdownHook(Client client) {
-        client.attachments().get(Managed.class, () -> new Managed(ConcurrentHashMap.newKeySet()));
+        client.attachments().get(Managed.class, Managed::new);
     }
 
-    private static Optional<Managed> managerOf(Client client) {
-        return client.attachments().find(Managed.class);
-    }
-
-    /** Starts the first step of the hook, for a framework that has disabled it. */
-    public static void drainAll(Client client) {
-        managerOf(client).ifPresent(managed -> managed.sessions().forEach(positions -> detach(positions.drain())));
+    private static boolean isManaged(Client client) {
+        return client.attachments().find(Managed.class).isPresent();
     }
 
     /** Returns the session that lives as long as a client, and opens it on first use. */
@@ -206,6 +203,7 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
 
     @Override
     public void onLeaseLost(KeepAliveLease lease, LeaseLossReason reason) {
+        claims.removeIf(claim -> claim.lease() == lease);
         for (QueuePosition position : positions) {
             if (position.lease() == lease) {
                 remove(position);
@@ -217,7 +215,6 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
     @Override
     public void onSessionEnded() {
         ShutdownHook.remove(this);
-        managerOf(session.client()).ifPresent(managed -> managed.sessions().remove(this));
         positions.forEach(position -> position.onLeaseLost("the session was closed"));
         positions.clear();
         gates.values().forEach(gate -> gate.complete(null));
@@ -258,33 +255,37 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
     /** Stops the registered work, and completes when it has ended. */
     public CompletableFuture<Void> stopWorkers() {
         return CompletableFuture.allOf(workers.entrySet().stream()
-                .map(work -> CompletableFuture.allOf(work.getKey().get(), work.getValue()))
-                .toArray(CompletableFuture<?>[]::new));
+                        .map(work -> CompletableFuture.allOf(work.getKey().get(), work.getValue()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .runAfterBoth(whenClaimsEnded(), () -> {});
     }
 
     /** Registers a queue item that is processed outside a worker pool. */
-    public void addClaim(CompletableFuture<?> ended, Thread thread) {
-        claims.put(ended, thread);
-        whenDone(ended, (done, failure) -> claims.remove(ended));
+    public void addClaim(KeepAliveLease lease, CompletableFuture<?> ended, Thread thread) {
+        Claim claim = new Claim(lease, ended, thread);
+        claims.add(claim);
+        whenDone(ended, (done, failure) -> claims.remove(claim));
     }
 
-    /** Waits only for the current items, because the application may go on polling. */
+    /** Waits only for the current items of other threads, because the application may go on polling. */
     private CompletableFuture<Void> whenClaimsEnded() {
-        List<CompletableFuture<?>> current = List.copyOf(claims.keySet());
-        return whenIdle(
-                () -> current.stream().map(claims::get).filter(Objects::nonNull).toList());
+        List<Claim> current = claims.stream()
+                .filter(claim -> claim.thread() != Thread.currentThread())
+                .toList();
+        return whenIdle(() ->
+                current.stream().filter(claims::contains).map(Claim::thread).toList());
     }
 
     private boolean isProcessingItems() {
         return workers.values().stream().anyMatch(ended -> !ended.isDone())
-                || claims.values().stream().anyMatch(thread -> thread != closingThread);
+                || claims.stream().anyMatch(claim -> claim.thread() != closingThread);
     }
 
     @Override
     public CompletableFuture<?> drain() {
         isDraining = true;
         stopLongHolders();
-        return CompletableFuture.allOf(stopWorkers(), whenClaimsEnded(), vacate(Kind.ELECTION))
+        return CompletableFuture.allOf(stopWorkers(), vacate(Kind.ELECTION))
                 .completeOnTimeout(null, DRAIN_SECONDS, TimeUnit.SECONDS);
     }
 
