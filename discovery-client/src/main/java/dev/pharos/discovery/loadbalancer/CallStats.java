@@ -54,6 +54,7 @@ final class CallStats {
     private long lastSlowAt = -1;
     private double recentCalls;
     private long lastCallAt;
+    private long lastSuccessAt = -1;
     private volatile int failuresInARow;
     private long failingSince;
     private boolean wasUnreachable;
@@ -75,11 +76,16 @@ final class CallStats {
 
     void callEnded(PickedInstance call, boolean isAnswered, long now) {
         activeCalls.decrementAndGet();
+        lastSuccessAt = call.sample().isSucceeded ? now : lastSuccessAt;
         if (isAnswered || unanswered == call) {
             pauseUntil(0);
         }
         recentCalls = recentCalls * Math.exp(Math.min(0, lastCallAt - now) / RECENT_NANOS) + 1;
         lastCallAt = now;
+    }
+
+    boolean hasSucceededSince(long time) {
+        return lastSuccessAt > time;
     }
 
     @Nullable
@@ -137,7 +143,11 @@ final class CallStats {
             evidence = Math.max(0, Math.min(1, evidence + logRatio / threshold));
             doubtedSince = evidence == 0 ? Long.MAX_VALUE : Math.min(doubtedSince, now);
         }
-        return evidence == 1 && logRatio > 0;
+        return hasEnoughEvidence() && logRatio > 0;
+    }
+
+    boolean hasEnoughEvidence() {
+        return evidence == 1;
     }
 
     void eject(boolean isUnreachable, long firstEjectionNanos, long now) {

@@ -36,6 +36,9 @@ final class OutlierDetector {
     /** Ejections are extended by up to this fraction, so that many callers do not return at the same moment. */
     private static final double JITTER = 0.2;
 
+    /** Calls that are cancelled sooner are more often hedged, or part of an aborted fan-out, than timed out. */
+    private static final long MIN_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
     private static final int FAILURES_TO_WIDEN = 20;
     private static final long WIDENED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -126,10 +129,18 @@ final class OutlierDetector {
                 && call.sample().startedAt > call.sample().instance.ejectedAt();
     }
 
-    synchronized void record(PickedInstance call, Outcome outcome, long now) {
+    /** Returns whether a cancellation was probably the caller's timeout, which reactive clients report this way. */
+    private static boolean isTimeout(PickedInstance call) {
+        Sample sample = call.sample();
+        return sample.nanos > Math.max(MIN_TIMEOUT_NANOS, call.history().slowNanos())
+                && !sample.instance.hasSucceededSince(sample.startedAt);
+    }
+
+    synchronized void record(PickedInstance call, Outcome reported, long now) {
         Sample sample = call.sample();
         CallStats instance = sample.instance;
         sample.nanos = now - sample.startedAt;
+        Outcome outcome = reported == Outcome.CANCELLED && isTimeout(call) ? Outcome.FAILED : reported;
         sample.isFailed = outcome == Outcome.FAILED;
         sample.isSucceeded = outcome == Outcome.SUCCEEDED;
         instance.callEnded(call, outcome == Outcome.SUCCEEDED && isEvidence(call), now);
@@ -153,8 +164,11 @@ final class OutlierDetector {
             eject(instance, true, now);
         } else if (!sample.isAdded
                 && (outcome != Outcome.CANCELLED || call.history().isBad(sample))) {
-            // A caller's own timeout looks like a cancellation, so a late cancellation counts as a slow call.
+            // Any other late cancellation counts as a slow call.
             judge(call, now);
+        } else if (sample.isFailed && instance.hasEnoughEvidence()) {
+            // The call was already counted when it was late, but only a failure can displace another ejection.
+            tryEject(call, now);
         }
     }
 
@@ -194,14 +208,21 @@ final class OutlierDetector {
         CallStats instance = call.sample().instance;
         double evidence = evidenceOf(call.sample(), history, now);
         history.add(call.sample());
-        if (instance.addEvidence(evidence, now)
-                && !instance.isEjected()
-                && !history.arePeersAsBad(call.sample())
-                && (trySpare(call.instance(), instance) || (call.sample().isFailed && tryReplace(call)))) {
-            eject(instance, false, now);
-        } else {
+        if (!instance.addEvidence(evidence, now) || !tryEject(call, now)) {
             instance.passTrial();
         }
+    }
+
+    @GuardedBy("this")
+    private boolean tryEject(PickedInstance call, long now) {
+        CallStats instance = call.sample().instance;
+        boolean isAllowed = !instance.isEjected()
+                && !call.history().arePeersAsBad(call.sample())
+                && (trySpare(call.instance(), instance) || (call.sample().isFailed && tryReplace(call)));
+        if (isAllowed) {
+            eject(instance, false, now);
+        }
+        return isAllowed;
     }
 
     private static double evidenceOf(Sample call, EndpointHistory history, long now) {

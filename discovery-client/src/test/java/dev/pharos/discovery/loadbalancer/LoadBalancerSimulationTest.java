@@ -293,6 +293,45 @@ final class LoadBalancerSimulationTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"TIMED_OUT, 2, 40", "TIMED_OUT, 3, 40", "CANCELLED, 2, 40", "CANCELLED, 3, 40", "CANCELLED, 2, 1"})
+    void a_slow_instance_makes_room_for_the_ejection_of_a_hanging_one(
+            Result resultOfTimeout, int instances, int perSecond) {
+        for (int seed = 0; seed < 10; seed++) {
+            Simulation simulation = posting(instances, perSecond).apply(seed);
+            simulation.resultOfTimeout = resultOfTimeout;
+            simulation.run(10);
+            simulation.set("a", path -> Reply.after(0.1));
+            simulation.run(60);
+
+            simulation.set("b", path -> Reply.after(3600));
+
+            // The only instance in service gets all calls until the first one times out.
+            assertThat(simulation.run(120).failed).isLessThan(20 + (instances == 2 ? 2 * perSecond : 0));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {2, 60})
+    void calls_that_are_abandoned_at_a_healthy_instance_do_not_bring_a_hanging_one_back(double timeoutSeconds) {
+        for (int seed = 0; seed < 10; seed++) {
+            Simulation simulation = posting(2, 40).apply(seed);
+            simulation.resultOfTimeout = Result.CANCELLED;
+            simulation.timeoutSeconds = timeoutSeconds;
+            simulation.run(10);
+            simulation.set("a", path -> Reply.after(3600));
+            simulation.run(10);
+
+            simulation.set(
+                    "b",
+                    path -> simulation.random.nextInt(10) == 0
+                            ? new Reply(Result.CANCELLED, 0.5)
+                            : simulation.healthy());
+
+            assertThat(simulation.run(120).shareOf("a")).isLessThan(0.01);
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(doubles = {0.002, 1})
     void all_instances_return_together_after_the_caller_was_cut_off(double secondsToFail) {
         Simulation simulation = posting(4, 200).apply(1);

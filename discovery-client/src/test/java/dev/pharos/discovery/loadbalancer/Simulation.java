@@ -23,6 +23,9 @@ final class Simulation {
     ServiceSnapshot snapshot;
     double timeoutSeconds = 2;
 
+    /** Reactive clients report their timeouts as cancellations. */
+    Result resultOfTimeout = Result.TIMED_OUT;
+
     private final PriorityQueue<Event> events = new PriorityQueue<>(Comparator.comparingLong(Event::nanos));
     private final Map<String, Behavior> behaviors = new HashMap<>();
     private long nanos;
@@ -130,7 +133,7 @@ final class Simulation {
                 .id();
         counts.attempts.merge(id, 1, Integer::sum);
         Reply reply = behaviors.get(id).reply(path);
-        Result result = reply.seconds() < timeoutSeconds ? reply.result() : Result.TIMED_OUT;
+        Result result = reply.seconds() < timeoutSeconds ? reply.result() : resultOfTimeout;
         schedule(Math.min(reply.seconds(), timeoutSeconds), () -> {
             if (call.finish(result)) {
                 attempt(balancer, call, path, startedAt);
