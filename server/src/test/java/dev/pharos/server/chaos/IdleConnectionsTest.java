@@ -6,6 +6,7 @@ import dev.pharos.testkit.resource.ResourceStack;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,12 +57,16 @@ class IdleConnectionsTest {
         byte[] bytes = frames.bytes();
         try (TestServerProcess server = TestServerProcess.start(setting);
                 ResourceStack sockets = new ResourceStack()) {
+            // A new connection from the flood's own address could not be told from the flood, and might be closed too.
+            InetAddress attacker = InetAddress.getByName("127.0.0.2");
             for (int i = 0; i < 4_500; i++) {
-                sockets.push(new Socket(
-                                InetAddress.getLoopbackAddress(),
-                                setting.ports().client()))
-                        .getOutputStream()
-                        .write(bytes, 0, bytes.length - 1);
+                Socket socket = sockets.push(new Socket(
+                        InetAddress.getLoopbackAddress(), setting.ports().client(), attacker, 0));
+                try {
+                    socket.getOutputStream().write(bytes, 0, bytes.length - 1);
+                } catch (SocketException evicted) {
+                    // The newest connection is the first that the server closes.
+                }
             }
 
             server.awaitOutput("rejecting connections");
