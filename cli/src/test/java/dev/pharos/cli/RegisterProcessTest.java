@@ -99,7 +99,11 @@ final class RegisterProcessTest {
             assertThat(lines.readLine()).isEqualTo("started");
             assertThat(instances("orders")).isEmpty();
             try (ServerSocket open = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                assertThat(lines.readLine()).isEqualTo(name + ": registered at 10.0.0.7:" + open.getLocalPort());
+                // On a busy machine, the first connection may take long enough to be reported.
+                assertThat(lines.lines()
+                                .dropWhile((name + ": waiting, because no server responds")::equals)
+                                .findFirst())
+                        .hasValue(name + ": registered at 10.0.0.7:" + open.getLocalPort());
                 assertThat(instances("orders").get(0)).contains("\"tags\":[\"a\",\"b\"]");
                 Signals.send("HUP", process);
                 assertThat(lines.readLine()).isEqualTo("received HUP");

@@ -128,7 +128,7 @@ final class EtcdctlProcessTest {
     @Test
     @Tag("long")
     void a_lock_without_a_server_prints_a_hint_and_can_be_interrupted() throws IOException, InterruptedException {
-        Process waiting = builder("exec etcdctl lock mine --command-timeout 1s", unusedEndpoint())
+        Process waiting = builder("exec etcdctl lock mine --command-timeout 4s", unusedEndpoint())
                 .start();
         try (var errors = waiting.errorReader()) {
             assertThat(errors.readLine()).startsWith("Hint: ").contains("Connection refused");
@@ -253,7 +253,7 @@ final class EtcdctlProcessTest {
     void a_command_without_a_server_ends_after_its_timeout() throws IOException, InterruptedException {
         cluster.member(0).stop();
         for (String command : List.of("get a", "get a --stream", "snapshot save file.db")) {
-            ProgramResult result = run("etcdctl " + command + " --command-timeout=1s");
+            ProgramResult result = run("etcdctl " + command + " --command-timeout=4s");
             assertThat(result.status()).as(command).isEqualTo(command.startsWith("get") ? 1 : 5);
             assertThat(result.err())
                     .as(command)

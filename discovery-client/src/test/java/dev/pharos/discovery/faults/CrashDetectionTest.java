@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.ObjectArrays;
 import com.google.common.io.Resources;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.channel.LeaderRequirement;
@@ -102,8 +103,9 @@ final class CrashDetectionTest {
                 .withTtl(TTL);
     }
 
-    private void startCluster(int members) throws Exception {
-        cluster = resources.push(LocalCluster.start(folder.resolve("data"), members, "--bcrypt-cost=4"));
+    private void startCluster(int members, String... flags) throws Exception {
+        cluster = resources.push(
+                LocalCluster.start(folder.resolve("data"), members, ObjectArrays.concat(flags, "--bcrypt-cost=4")));
         registry = resources.push(new SecuredRegistry(cluster.endpoint(), folder, "orders"));
         view = resources.push(DiscoveryClient.of(registry.connect())).service("orders");
         port = resources.push(new ServerSocket(0, 1000, InetAddress.getLoopbackAddress()));
@@ -246,7 +248,8 @@ final class CrashDetectionTest {
 
     @Test
     void a_client_that_moves_to_another_member_or_outlives_its_member_is_not_marked() throws Exception {
-        startCluster(3);
+        // A mark is not repeated after a change of the leader, so a stall must not cause one.
+        startCluster(3, "--election-timeout=4000");
         FaultInjectingProxy first =
                 resources.push(FaultInjectingProxy.forServer(cluster.member(0).endpoint()));
         registerUnattended("a");

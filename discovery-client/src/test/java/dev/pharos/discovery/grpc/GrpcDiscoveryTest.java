@@ -11,7 +11,9 @@ import dev.pharos.discovery.LoadGenerator;
 import dev.pharos.discovery.SecuredRegistry;
 import dev.pharos.discovery.etcdnaming.EtcdNamingClient;
 import dev.pharos.discovery.etcdnaming.EtcdNamingRegistration;
+import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
+import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.formats.internal.ApplicationRole.Grant;
@@ -292,7 +294,13 @@ final class GrpcDiscoveryTest {
         register(serve("b1"), InstanceAttributes.EMPTY.withZone("b").withTag("x"));
         register(serve("b2"), InstanceAttributes.EMPTY.withZone("b").withTag("x"));
         register(serve("b3"), InstanceAttributes.EMPTY.withZone("b"));
-        ManagedChannel channel = channel(GrpcDiscovery.channel(discovery, service + "?zone=b&tag=x&port=grpc"));
+        // A key rightly moves when its instance is ejected, which a stall of this machine could cause.
+        DiscoveryClient withoutEjections = resources.push(DiscoveryClient.of(
+                registry.connect(),
+                DiscoveryOptions.defaults()
+                        .withLoadBalancer(LoadBalancerOptions.defaults()
+                                .withOutlierDetection(OutlierDetectionOptions.disabled()))));
+        ManagedChannel channel = channel(GrpcDiscovery.channel(withoutEjections, service + "?zone=b&tag=x&port=grpc"));
         Set<String> seen = new HashSet<>();
         while (seen.size() < 2) {
             seen.add(TestGrpcServer.ask(channel));

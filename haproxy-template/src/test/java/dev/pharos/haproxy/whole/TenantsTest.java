@@ -117,7 +117,7 @@ final class TenantsTest {
             proxy.awaitStatus("the registry rejects requests for --publish");
 
             assertThat(proxy.status()).contains("\"well\": false", "space exceeded");
-            assertThat(proxy.log()).contains("the lease of a session is failing");
+            proxy.awaitLog("the lease of a session is failing");
         }
     }
 }

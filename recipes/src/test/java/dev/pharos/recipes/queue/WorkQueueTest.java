@@ -142,11 +142,13 @@ final class WorkQueueTest extends SharedServerTestBase {
 
     @Test
     void a_delayed_item_is_not_taken_early() throws InterruptedException {
-        long before = System.currentTimeMillis();
-        queue.add(QueueItem.of("later").withDelay(Duration.ofMillis(700)));
+        queue.add(QueueItem.of("much later").withDelay(Duration.ofHours(1)));
         queue.add("now");
         assertThat(takeAll()).containsExactly("now");
         assertThat(queue.sizes()).isEqualTo(new QueueSizes(0, 0, 1, 0));
+
+        long before = System.currentTimeMillis();
+        queue.add(QueueItem.of("later").withDelay(Duration.ofMillis(700)));
         assertThat(text(queue.poll(TIMEOUT))).isEqualTo("later");
         assertThat(System.currentTimeMillis() - before).isBetween(700L, 30_000L);
     }

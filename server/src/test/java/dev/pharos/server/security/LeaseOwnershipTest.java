@@ -16,16 +16,16 @@ import dev.pharos.wire.proto.pharospb.ReleaseResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The leases of applications, against a neighbour with whom they share a lock, and against a plain user. */
+@Timeout(120)
 final class LeaseOwnershipTest {
     private static final Failpoint APPLY = Failpoint.BEFORE_APPLY_ONE_ENTRY_NORMAL;
     private static final String DENIED = "permission denied";
@@ -113,14 +113,12 @@ final class LeaseOwnershipTest {
         start(3);
         LocalServer away = cluster.followers().get(0);
         away.stop();
-        Set<Thread> others = ConcurrentHashMap.newKeySet();
-        resources.push(APPLY::disable);
-        APPLY.enable(() -> others.add(Thread.currentThread()));
+
         long lease = grant(orders);
         for (int write = 0; write < 200; write++) {
             root.call("Put", "key: 'filler' value: '" + "x".repeat(1000) + "'");
         }
-        APPLY.disable();
+
         away.start();
         installed.await();
 
@@ -130,14 +128,19 @@ final class LeaseOwnershipTest {
         UserClient intruder = stranger.logIn("plain");
         assertThat(uses(intruder, lease)).containsOnly(DENIED);
 
+        String threadsOfMember = "-" + Long.toHexString(away.server().memberId());
+        resources.push(APPLY::disable);
+        CountDownLatch blocked = new CountDownLatch(1);
         CompletableFuture<Void> resumed = new CompletableFuture<>();
         resources.push(() -> resumed.complete(null));
         APPLY.enable(() -> {
-            if (!others.contains(Thread.currentThread())) {
+            if (Thread.currentThread().getName().endsWith(threadsOfMember)) {
+                blocked.countDown();
                 resumed.join();
             }
         });
         CompletableFuture<Message> revoked = intruder.start("LeaseRevoke", "ID: " + grant(orders));
+        blocked.await();
         intruder.call("Range", "key: 'shared/a/k' serializable: true");
         resumed.complete(null);
         assertThatThrownBy(revoked::join).hasMessageContaining(DENIED);

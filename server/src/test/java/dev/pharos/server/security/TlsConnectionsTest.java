@@ -32,13 +32,15 @@ import org.junit.jupiter.api.io.TempDir;
  * Holds many TLS connections beside a client whose calls must not fail, and prints what they cost. For a larger run,
  * use {@code -Dpharos.tls.connections=10000 -Dpharos.tls.heap.mib=384}; both processes need as many open files.
  *
- * <p>The threads that open the connections have the lowest priority. Real clients use the processors of other machines.
+ * <p>In such a run, the threads that open the connections have the lowest priority, because real clients use the
+ * processors of other machines. Beside other tests, they would then be too slow to complete a handshake in time.
  */
 @Timeout(900)
 @Tag("long")
 @Tag("campaign")
 class TlsConnectionsTest {
     private static final int CONNECTIONS = Integer.getInteger("pharos.tls.connections", Campaigns.length(120, 500));
+    private static final boolean IS_MEASUREMENT = System.getProperty("pharos.tls.connections") != null;
     private static final int HEAP_MIB = Integer.getInteger("pharos.tls.heap.mib", 128);
     private static final int THREADS = 8;
     private static final long PAUSE_NANOS = 2_000_000;
@@ -170,7 +172,9 @@ class TlsConnectionsTest {
         ExecutorService threads = Executors.newFixedThreadPool(
                 THREADS,
                 work -> new Thread(() -> {
-                    lowerPriority();
+                    if (IS_MEASUREMENT) {
+                        lowerPriority();
+                    }
                     work.run();
                 }));
         List<Long> nanos = new ArrayList<>();

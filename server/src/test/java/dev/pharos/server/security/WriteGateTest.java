@@ -234,6 +234,12 @@ final class WriteGateTest {
         entrance.send(user, requestOf(rpc, "data"));
 
         assertThat(logIndex()).isGreaterThan(before);
+        // A write that the member makes for a stream is visible slightly before its record is written.
+        Await.until(() -> rpc != Rpc.ACKNOWLEDGE
+                || audited(rpc.fullName()).stream()
+                                .filter(record -> record.has("revision"))
+                                .count()
+                        >= logIndex() - before);
         List<JsonObject> records = audited(rpc.fullName());
         // A stream also has a record of its own, which has no revision.
         assertThat(records).filteredOn(record -> record.has("revision")).hasSize((int) (logIndex() - before));

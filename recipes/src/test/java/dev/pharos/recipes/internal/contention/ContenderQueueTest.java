@@ -67,7 +67,10 @@ final class ContenderQueueTest extends SharedServerTestBase {
     @Test
     void a_contender_cancelled_while_entering_leaves_no_key() throws InterruptedException {
         for (int times = 0; times < 20; times++) {
-            queue.enter("").cancel(false);
+            CompletableFuture<QueuePosition> entering = queue.enter("");
+            if (!entering.cancel(false)) {
+                entering.join().release().join();
+            }
         }
         QueuePosition last = queue.enter("").join();
         keys.awaitCount(1);
