@@ -82,6 +82,16 @@ final class SnapshotTransferTest {
     }
 
     @Test
+    void a_failed_request_does_not_make_a_connected_member_unreachable_for_good() {
+        TestMember.connect(one, two);
+        one.snapshots.sourceFailsAt = 5_000_000;
+        one.network.sendSnapshot(REQUESTED, delivery);
+        one.events.await("inactive 2 a snapshot transfer failed");
+
+        one.events.await("active 2", one.events.count("inactive 2") + 1);
+    }
+
+    @Test
     void a_body_with_a_wrong_length_aborts_the_snapshot() {
         TestMember.introduce(one, two);
         one.snapshots.announcedBytes = 10_000_001;

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  *   messages out  PeerStreamWriter, one for each stream type, while the other member keeps the stream open
  *                 RaftMessagePoster: one request for each message, while there is no stream
  *   snapshots     SnapshotUploadStream, a connection for each snapshot
- *   health        Prober; all other parts call markActive and markFailed
+ *   health        Prober; all parts call markActive and markFailed
  * </pre>
  *
  * <p>Each part belongs to one event loop, except the upload of a snapshot, which needs a thread that may block. This
@@ -383,6 +383,10 @@ public final class PeerConnections {
             if (response.status() != 200) {
                 context.listener().probeFailed(member, response.reason());
                 return;
+            }
+            if (!closed && writer(StreamType.MESSAGE) != null) {
+                // Both directions work. A request that failed after the streams had opened must not count forever.
+                markActive();
             }
             try {
                 String remoteTime = JsonParser.parseString(response.text())
