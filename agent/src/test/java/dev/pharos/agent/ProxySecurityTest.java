@@ -177,7 +177,7 @@ final class ProxySecurityTest {
         CertificateAuthority.write(identity, certificate, key);
         CertificateAuthority.write(authority.identity(), folder.resolve("ca.crt"), folder.resolve("ca.key"));
         if (name.equals("revoked")) {
-            authority.writeRevocationList(List.of(identity), folder.resolve("crl"));
+            authority.writeRevocationList(identity.chain(), folder.resolve("crl"));
         }
         return TlsOptions.defaults()
                 .withCaCertificates(folder.resolve("ca.crt"))

@@ -122,7 +122,8 @@ final class RotationTest {
     }
 
     private void revoke(CertificateAuthority authority, Identity revoked) {
-        authority.writeRevocationList(List.of(revoked), directory.resolve("crl"));
+        authority.writeRevocationList(
+                Stream.of(revoked).map(each -> each.chain().get(0)).toList(), directory.resolve("crl"));
     }
 
     private void install(String name, String... sources) throws IOException {

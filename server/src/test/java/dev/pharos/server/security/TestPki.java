@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,8 @@ final class TestPki {
 
     /** Replaces the revocation list. */
     void revoke(Identity... revoked) {
-        authority.writeRevocationList(List.of(revoked), file("crl"));
+        authority.writeRevocationList(
+                Stream.of(revoked).map(each -> each.chain().get(0)).toList(), file("crl"));
     }
 
     void replace(String name, byte[] content) throws IOException {

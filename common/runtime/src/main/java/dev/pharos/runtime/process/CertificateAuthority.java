@@ -3,6 +3,7 @@ package dev.pharos.runtime.process;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.tls.PemFiles;
 import dev.pharos.wire.internal.tls.PemFiles.Identity;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -12,8 +13,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.PublicKey;
+import java.security.PrivateKey;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,8 +23,10 @@ import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -43,14 +47,16 @@ import org.bouncycastle.util.IPAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A small certificate authority (CA) for local clusters and tests. Its certificates have ECDSA keys on the curve P-256,
- * and are valid for servers and clients.
+ * A small certificate authority (CA) that works offline. The certificates that it issues have ECDSA keys on the curve
+ * P-256, and are valid for servers and clients.
  */
 public record CertificateAuthority(Identity identity) {
     /** Certificates are backdated, for machines whose clocks are behind. */
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
-    private static final String SIGNATURE = "SHA256withECDSA";
+    /** The index of this key usage (RFC 5280, 4.2.1.3). */
+    private static final int KEY_CERT_SIGN = 5;
+
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private enum Kind {
@@ -60,6 +66,34 @@ public record CertificateAuthority(Identity identity) {
 
     public static CertificateAuthority create(String name, Duration validity) {
         return new CertificateAuthority(generate(Kind.AUTHORITY, name, List.of(), validity, null));
+    }
+
+    /**
+     * Reads an authority, which may be an intermediate one of another organization.
+     *
+     * @throws IllegalArgumentException if the files are unusable, or the certificate cannot sign others now
+     */
+    public static CertificateAuthority load(Path certificate, Path key) {
+        Identity identity = PemFiles.loadIdentity(certificate, key);
+        X509Certificate own = identity.chain().get(0);
+        if (own.getBasicConstraints() < 0 || (own.getKeyUsage() != null && !own.getKeyUsage()[KEY_CERT_SIGN])) {
+            throw new IllegalArgumentException(
+                    certificate + " is not the certificate of a CA, so it cannot sign others");
+        }
+        if (own.getNotAfter().toInstant().isBefore(Instant.now())) {
+            throw new IllegalArgumentException("the CA in " + certificate + " expired at "
+                    + own.getNotAfter().toInstant());
+        }
+        return new CertificateAuthority(identity);
+    }
+
+    private static ContentSigner signerFor(PrivateKey key) throws OperatorCreationException {
+        String algorithm = switch (key.getAlgorithm()) {
+            case "RSA" -> "SHA256withRSA";
+            case "EC" -> "SHA256withECDSA";
+            default -> "Ed25519";
+        };
+        return new JcaContentSignerBuilder(algorithm).build(key);
     }
 
     /**
@@ -73,15 +107,12 @@ public record CertificateAuthority(Identity identity) {
     }
 
     /** Writes a revocation list of these certificates in DER, because etcd reads no other format. */
-    public void writeRevocationList(List<Identity> revoked, Path file) {
+    public void writeRevocationList(List<X509Certificate> revoked, Path file) {
         Date now = Date.from(Instant.now());
         X509v2CRLBuilder list = new JcaX509v2CRLBuilder(identity.chain().get(0), now);
-        revoked.forEach(each -> list.addCRLEntry(each.chain().get(0).getSerialNumber(), now, 0));
+        revoked.forEach(each -> list.addCRLEntry(each.getSerialNumber(), now, 0));
         try {
-            replace(
-                    file,
-                    list.build(new JcaContentSignerBuilder(SIGNATURE).build(identity.key()))
-                            .getEncoded());
+            replace(file, list.build(signerFor(identity.key())).getEncoded());
         } catch (IOException | OperatorCreationException failure) {
             throw new IllegalStateException("cannot write " + file + ": " + failure, failure);
         }
@@ -108,17 +139,27 @@ public record CertificateAuthority(Identity identity) {
                     subject,
                     keys.getPublic());
             JcaX509ExtensionUtils ids = new JcaX509ExtensionUtils();
-            PublicKey issuerKey =
-                    issuer == null ? keys.getPublic() : issuer.chain().get(0).getPublicKey();
+
             builder.addExtension(
                     Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(keys.getPublic()));
-            builder.addExtension(Extension.authorityKeyIdentifier, false, ids.createAuthorityKeyIdentifier(issuerKey));
+            // Another organization may have computed the identifier of its key differently.
+            builder.addExtension(
+                    Extension.authorityKeyIdentifier,
+                    false,
+                    issuer == null
+                            ? ids.createAuthorityKeyIdentifier(keys.getPublic())
+                            : new AuthorityKeyIdentifier(ids.createAuthorityKeyIdentifier(
+                                            issuer.chain().get(0))
+                                    .getKeyIdentifierOctets()));
             addUsage(builder, kind, hosts);
-            ContentSigner signer =
-                    new JcaContentSignerBuilder(SIGNATURE).build(issuer == null ? keys.getPrivate() : issuer.key());
+            ContentSigner signer = signerFor(issuer == null ? keys.getPrivate() : issuer.key());
+            X509Certificate own = new JcaX509CertificateConverter().getCertificate(builder.build(signer));
+            Stream<X509Certificate> intermediates = Stream.ofNullable(issuer)
+                    .flatMap(each -> each.chain().stream())
+                    .filter(each -> !each.getSubjectX500Principal().equals(each.getIssuerX500Principal()));
             return new Identity(
                     keys.getPrivate(),
-                    List.of(new JcaX509CertificateConverter().getCertificate(builder.build(signer))));
+                    Stream.concat(Stream.of(own), intermediates).toList());
         } catch (GeneralSecurityException | OperatorCreationException | IOException failure) {
             throw new IllegalStateException("cannot create a certificate: " + failure.getMessage(), failure);
         }
@@ -145,16 +186,20 @@ public record CertificateAuthority(Identity identity) {
     /** Writes a certificate and its key as PEM files that only their owner can read. Each is replaced atomically. */
     public static void write(Identity identity, Path certificate, Path key) {
         try {
-            writePem(key, "PRIVATE KEY", identity.key().getEncoded());
-            writePem(certificate, "CERTIFICATE", identity.chain().get(0).getEncoded());
+            StringBuilder chain = new StringBuilder();
+            for (X509Certificate each : identity.chain()) {
+                chain.append(pem("CERTIFICATE", each.getEncoded()));
+            }
+            replace(key, pem("PRIVATE KEY", identity.key().getEncoded()).getBytes(US_ASCII));
+            replace(certificate, chain.toString().getBytes(US_ASCII));
         } catch (IOException | GeneralSecurityException failure) {
             throw new IllegalStateException("cannot write " + certificate + " and its key: " + failure, failure);
         }
     }
 
-    private static void writePem(Path file, String type, byte[] content) throws IOException {
+    private static String pem(String type, byte[] content) {
         String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
-        replace(file, ("-----BEGIN " + type + "-----\n" + text + "\n-----END " + type + "-----\n").getBytes(US_ASCII));
+        return "-----BEGIN " + type + "-----\n" + text + "\n-----END " + type + "-----\n";
     }
 
     private static void replace(Path file, byte[] content) throws IOException {
