@@ -11,6 +11,7 @@ import dev.pharos.kvstore.apply.KvStateMachine;
 import dev.pharos.kvstore.apply.KvStateMachine.Listeners;
 import dev.pharos.kvstore.apply.ResponseHeaderFactory;
 import dev.pharos.kvstore.backup.AuthHistory;
+import dev.pharos.kvstore.backup.Backup;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.kvstore.datadir.DataDir;
@@ -41,6 +42,7 @@ import dev.pharos.server.cluster.bootstrap.Bootstrap;
 import dev.pharos.server.cluster.bootstrap.Bootstrap.BootstrapSources;
 import dev.pharos.server.cluster.bootstrap.Bootstrap.MemberRemovedException;
 import dev.pharos.server.cluster.bootstrap.LeaseWait;
+import dev.pharos.server.cluster.bootstrap.OneTimeFounding;
 import dev.pharos.server.cluster.bootstrap.RaftNodeFactory;
 import dev.pharos.server.cluster.bootstrap.RestoreCheck;
 import dev.pharos.server.cluster.leader.AutoCompactionTask;
@@ -89,6 +91,7 @@ import dev.pharos.server.process.GrpcServiceSet;
 import dev.pharos.server.process.GrpcServiceSet.ServiceContext;
 import dev.pharos.server.process.GrpcServiceSet.WaitingCalls;
 import dev.pharos.server.process.InProcessGrpcServer;
+import dev.pharos.server.process.LocalSnapshots;
 import dev.pharos.server.process.MemberHealthAdapter;
 import dev.pharos.server.process.PeerEndpoints;
 import dev.pharos.server.process.PeerMembershipSync;
@@ -229,10 +232,10 @@ public final class KvServer implements AutoCloseable {
         this.diagnostics = resources.register(apis.createDiagnostics(dataDir, tls, observers));
         WebConsole console = resources.register(apis.createConsole(diagnostics, observers));
         MemberHealthAdapter health = createHealth();
+        OneTimeFounding founding = new OneTimeFounding(options, sources);
+        founding.awaitReplay(member);
         openPeerEndpoints(diagnostics.withReports(apis.services().peerApi()), health, network);
-        restoreCheck.awaitRestoredPeer();
-        network.attach(peerStatistics.measuring(member.node()));
-        joinCluster(peerClient, membership);
+        joinCluster(restoreCheck, founding, network, peerClient, membership);
         observeAuthentication();
         startBackgroundTasks(apis, membership, peerHashes);
         leaseWait.await(log);
@@ -453,11 +456,21 @@ public final class KvServer implements AutoCloseable {
     }
 
     /** Blocks until this member's name and client URLs are published, and a cluster version is set. */
-    private void joinCluster(PeerClient peerClient, PeerReachability peers) throws InterruptedException {
+    private void joinCluster(
+            RestoreCheck restoreCheck,
+            OneTimeFounding founding,
+            PeerNetwork network,
+            PeerClient peerClient,
+            PeerReachability peers)
+            throws InterruptedException {
+        restoreCheck.awaitRestoredPeer();
+        founding.awaitOtherFounders(member);
+        network.attach(peerStatistics.measuring(member.node()));
         PeerVersionCollector peerVersions = new PeerVersionCollector(member, peerClient);
         publish(new MemberPublisher(member, peerVersions, options, log), peers);
         new ClusterVersionMonitor(member, peerVersions, log, metrics.serverInfo()::clusterVersion)
                 .start(pools.timer(), options.diagnostics().downgradeCheckInterval());
+        founding.complete(member);
     }
 
     /** After the first failed attempt, the client port reports what this member is waiting for. */
@@ -480,8 +493,13 @@ public final class KvServer implements AutoCloseable {
     /** Starts the maintenance of the store, and registers the leadership transfer at shutdown. */
     private void startBackgroundTasks(
             ClientApiFactory apis, PeerMembershipSync membership, PeerHashCollector peerHashes) {
+        options.storage()
+                .localSnapshots()
+                .ifPresent(snapshots ->
+                        resources.register(LocalSnapshots.start(snapshots, () -> Backup.of(store.backend()), log)));
         resources.register(new ShutdownLeaderTransfer(member, membership, componentOptions, log)::run);
         resources.register(CorruptionCheckScheduler.start(options, member, peerHashes, log));
+
         ClusterMonitor monitor = diagnostics.monitor();
         apis.startMaintenance(monitor);
         AutoCompactionTask.start(

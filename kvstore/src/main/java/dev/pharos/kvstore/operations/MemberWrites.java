@@ -99,6 +99,14 @@ public final class MemberWrites implements LeaseProposals {
                 .thenApply(result -> result.response(AuthenticateResponse.class).getToken());
     }
 
+    /**
+     * Creates the first users and roles of a cluster, or enables authentication. The change has no user, so all members
+     * reject it once authentication is enabled, however late it arrives.
+     */
+    public CompletableFuture<AppliedResult> initializeAuth(InternalRaftRequest.Builder change) {
+        return proposer.propose(change);
+    }
+
     /** Promotes a learner as the leader. The request has passed the gate of the member that received it. */
     CompletableFuture<?> promote(ClusterMember learner) {
         return proposer.changeMembership(id -> MembershipChangeFactory.promote(learner, id))

@@ -27,14 +27,17 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
  * Reads options from a YAML or JSON file. Unknown keys are ignored, {@code null} keeps the default, and a value whose
  * type doesn't match its flag is an error.
  */
-record ConfigFileReader(FlagTable table, OptionValues values) {
+record ConfigFileReader(FlagTable table, OptionValues values, Path file) {
+    /** Stands for the directory of the file. As in etcd, a relative path refers to the working directory. */
+    private static final String DIRECTORY = "${config-dir}";
+
     /**
      * Sets every option that the file contains.
      *
      * @throws InvalidOptionException if the file can't be read or a value is invalid
      */
-    void read(Path path) {
-        Node root = compose(content(path)).orElse(null);
+    void read() {
+        Node root = compose(content(file)).orElse(null);
         if (root == null || YamlValueReader.isNull(root)) {
             return;
         }
@@ -94,7 +97,13 @@ record ConfigFileReader(FlagTable table, OptionValues values) {
                 return;
             }
             if (i == parts.length - 1) {
-                set(flag, flagType, YamlValueReader.read(value, path, flagType));
+                set(
+                        flag,
+                        flagType,
+                        YamlValueReader.read(value, path, flagType)
+                                .replace(
+                                        DIRECTORY,
+                                        String.valueOf(file.toAbsolutePath().getParent())));
             } else if (value instanceof MappingNode nested) {
                 mapping = nested;
             } else {

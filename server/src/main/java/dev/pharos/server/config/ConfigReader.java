@@ -103,7 +103,7 @@ public final class ConfigReader {
                         + " will be ignored if provided",
                 new LogField("path", file));
         OptionValues inFile = new OptionValues(table);
-        new ConfigFileReader(table, inFile).read(Path.of(file));
+        new ConfigFileReader(table, inFile, Path.of(file)).read();
         return assemble(inFile, OptionValidator.Source.FILE);
     }
 

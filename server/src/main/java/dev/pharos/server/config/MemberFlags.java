@@ -78,6 +78,11 @@ final class MemberFlags {
                         "etcd-cluster",
                         "Distinguishes clusters that have the same members."),
                 flag("auto-join", BOOL, "false", "Join the running cluster if the data directory is empty."),
+                flag(
+                        "bootstrap-file",
+                        TEXT,
+                        "",
+                        "File from pharos init that allows founding the cluster once, and names its first users."),
                 flag("strict-reconfig-check", BOOL, "true", "Reject membership changes that risk quorum loss."),
                 flag("max-learners", INT, "1", "Maximum number of learners (non-voting members) in the cluster."),
                 flag(

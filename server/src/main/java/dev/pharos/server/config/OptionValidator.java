@@ -122,6 +122,13 @@ record OptionValidator(OptionValues values) {
         rejectIf(
                 hasToken && values.isTrue("auto-join"),
                 "--auto-join cannot be used with --discovery-token; use --initial-cluster or --discovery-srv");
+        rejectIf(
+                values.hasText("bootstrap-file") && (hasToken || values.isTrue("auto-join")),
+                "--bootstrap-file cannot be used with --auto-join or --discovery-token;"
+                        + " add members with pharos cluster add");
+        // Without pre-votes, a founder would leave its first term before the other founders have confirmed it.
+        rejectIf(
+                values.hasText("bootstrap-file") && !values.isTrue("pre-vote"), "--bootstrap-file requires --pre-vote");
         rejectIf(hasEndpoints != hasToken, "both --discovery-token and --discovery-endpoints must be set");
     }
 

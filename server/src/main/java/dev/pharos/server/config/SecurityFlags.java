@@ -28,7 +28,7 @@ final class SecurityFlags {
                 flag("client-cert-auth", BOOL, "false", "Require clients to present a certificate.")
                         .withFileKey(CLIENT_KEY + "client-cert-auth"),
                 flag("client-crl-file", TEXT, "", "Revocation list (CRL) file for client certificates.")
-                        .withFileKey(""),
+                        .withFileKey(CLIENT_KEY + "crl-file"),
                 flag("client-cert-allowed-hostname", LIST, "", "Host names allowed in client certificates.")
                         .withFileKey(CLIENT_KEY + "allowed-hostname"),
                 flag("trusted-ca-file", TEXT, "", "CA file for verifying client certificates.")
@@ -56,7 +56,7 @@ final class SecurityFlags {
                 flag("peer-cert-allowed-hostname", LIST, "", "Host names allowed in peer certificates.")
                         .withFileKey(PEER_KEY + "allowed-hostname"),
                 flag("peer-crl-file", TEXT, "", "Revocation list (CRL) file for peer certificates.")
-                        .withFileKey(""),
+                        .withFileKey(PEER_KEY + "crl-file"),
                 flag(
                                 "peer-skip-client-san-verification",
                                 BOOL,
@@ -74,6 +74,7 @@ final class SecurityFlags {
                 flag("auth-token", TEXT, "simple", "Token type: simple, or jwt,sign-method=ES256,priv-key=FILE,..."),
                 flag("bcrypt-cost", UINT, "10", "Cost factor of bcrypt for hashing passwords, from 4 to 31."),
                 flag("auth-token-ttl", UINT, "300", "Seconds until an unused simple token expires."),
+                flag("reject-empty-passwords", BOOL, "false", "Reject empty passwords, for new users and at login."),
                 flag("audit-log", TEXT, "", "File that records which user made which call."),
                 flag("audit-log-max-size", UINT, "100", "Rotate the audit log at this size in MB; 0 never rotates."),
                 flag("audit-log-max-backups", UINT, "10", "Number of rotated audit logs to keep; 0 keeps all."));

@@ -71,7 +71,8 @@ public record SecurityOptions(
     public record AuditOptions(Path file, LogRotation rotation) {}
 
     /** How users authenticate. */
-    public record AuthOptions(TokenOptions token, int bcryptCost, Duration simpleTokenTtl) {}
+    public record AuthOptions(
+            TokenOptions token, int bcryptCost, Duration simpleTokenTtl, boolean rejectsEmptyPasswords) {}
 
     /**
      * The kind of authentication tokens: {@code simple} or {@code jwt}.

@@ -60,12 +60,14 @@ public record ServerOptions(
      * @param initialCluster the first members as {@code name=url,...}; empty when discovery finds them.
      *     {@link InitialCluster#parse} reads it; it need not be valid when the member already has data
      * @param autoJoin whether a member without data adds itself to the running cluster
+     * @param file if set, a member without data founds the cluster only while this file exists
      */
     public record BootstrapOptions(
             String initialCluster,
             ClusterState state,
             String token,
             boolean autoJoin,
+            Optional<Path> file,
             boolean strictReconfigCheck,
             int maxLearners,
             ClusterDiscoveryOptions discovery) {
@@ -144,7 +146,12 @@ public record ServerOptions(
             int maxLogFiles,
             CompactionOptions compaction,
             Duration corruptCheckInterval,
-            Duration compactHashCheckInterval) {
+            Duration compactHashCheckInterval,
+            Optional<LocalSnapshotOptions> localSnapshots) {
+
+        /** Where and how often the member saves a snapshot of its store. */
+        public record LocalSnapshotOptions(Path directory, Duration interval) {}
+
         /** Whether acknowledged writes are synced to disk. */
         public enum Durability {
             SYNCED,

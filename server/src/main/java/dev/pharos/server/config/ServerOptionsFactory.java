@@ -77,6 +77,7 @@ record ServerOptionsFactory(OptionValues values, AdvertisedAddresses addresses, 
                         : BootstrapOptions.ClusterState.EXISTING,
                 values.text("initial-cluster-token"),
                 values.isTrue("auto-join"),
+                values.nonEmpty("bootstrap-file").map(Path::of),
                 values.isTrue("strict-reconfig-check"),
                 values.intValue("max-learners"),
                 discovery());
@@ -205,7 +206,10 @@ record ServerOptionsFactory(OptionValues values, AdvertisedAddresses addresses, 
                         positive(values.intValue("compaction-batch-limit"), 1000),
                         values.duration("compaction-sleep-interval", Duration.ofMillis(10))),
                 values.duration("corrupt-check-time"),
-                values.duration("compact-hash-check-time"));
+                values.duration("compact-hash-check-time"),
+                values.nonEmpty("local-snapshot-dir")
+                        .map(directory -> new StorageOptions.LocalSnapshotOptions(
+                                Path.of(directory), values.duration("local-snapshot-interval", Duration.ofHours(6)))));
     }
 
     private OptionalLong quota() {
@@ -276,7 +280,10 @@ record ServerOptionsFactory(OptionValues values, AdvertisedAddresses addresses, 
         }
         Duration ttl = Duration.ofSeconds(values.intValue("auth-token-ttl"));
         return new AuthOptions(
-                TokenOptions.parse(values.text("auth-token")), cost, ttl.isZero() ? Duration.ofMinutes(5) : ttl);
+                TokenOptions.parse(values.text("auth-token")),
+                cost,
+                ttl.isZero() ? Duration.ofMinutes(5) : ttl,
+                values.isTrue("reject-empty-passwords"));
     }
 
     private DiagnosticsOptions diagnostics() {

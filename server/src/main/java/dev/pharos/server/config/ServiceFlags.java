@@ -80,6 +80,12 @@ final class ServiceFlags {
                                 + " Clear the NOSPACE alarm when space is available again."),
                 flag("compaction-batch-limit", INT, "0", "Revisions removed per compaction batch; 0 means 1000."),
                 flag("compaction-sleep-interval", DURATION, "0s", "Pause between compaction batches; 0 means 10ms."),
+                flag(
+                        "local-snapshot-dir",
+                        TEXT,
+                        "",
+                        "Directory in which the member keeps four snapshots of its store."),
+                flag("local-snapshot-interval", DURATION, "6h", "Time between the snapshots in --local-snapshot-dir."),
                 flag("unsafe-no-fsync", BOOL, "false", "Do not sync writes to disk. Data may be lost."),
                 flag("enable-failpoints", BOOL, "false", "For tests only: let GOFAIL_ variables inject faults."),
                 flag("backend-batch-interval", DURATION, "0s", "Maximum time between backend commits.")

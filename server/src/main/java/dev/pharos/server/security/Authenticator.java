@@ -56,6 +56,7 @@ public final class Authenticator implements AutoCloseable {
     private final TokenProvider tokens;
     private final PasswordVerifier passwords;
     private final boolean trustsCommonNames;
+    private final boolean rejectsEmptyPasswords;
     private final ServerLog log;
     private final LogThrottle failureLog = new LogThrottle();
 
@@ -77,6 +78,7 @@ public final class Authenticator implements AutoCloseable {
             throw new SecuritySetupException("--auth-token", unusable);
         }
         this.passwords = PasswordVerifier.start(options.auth().bcryptCost());
+        this.rejectsEmptyPasswords = options.auth().rejectsEmptyPasswords();
         this.trustsCommonNames = options.client().callers().mustHaveCertificate();
     }
 
@@ -174,7 +176,8 @@ public final class Authenticator implements AutoCloseable {
         return passwords
                 .verify(attempt)
                 .thenCompose(isCorrect -> {
-                    if (!isCorrect) {
+                    if (!isCorrect
+                            || (rejectsEmptyPasswords && attempt.password().isEmpty())) {
                         throw failed(attempt);
                     }
                     return tokens.issue(attempt.user(), member.auth());
@@ -218,12 +221,23 @@ public final class Authenticator implements AutoCloseable {
 
     /** Hashes a new password, and returns the hash in Base64, as log entries contain it. */
     public CompletionStage<String> hash(ByteString password) {
+        requireAllowed(password);
         if (password.size() > PasswordHashes.MAX_PASSWORD_BYTES) {
             throw Status.UNKNOWN
                     .withDescription("bcrypt: password length exceeds 72 bytes")
                     .asRuntimeException();
         }
         return bcrypt(password).thenApply(hash -> Base64.getEncoder().encodeToString(hash.toByteArray()));
+    }
+
+    /** Rejects an empty password if the options say so. It usually comes from a variable that was not set. */
+    public void requireAllowed(ByteString password) {
+        if (rejectsEmptyPasswords && password.isEmpty()) {
+            throw Status.INVALID_ARGUMENT
+                    .withDescription("the password is empty, which this cluster does not allow; for a user who logs in"
+                            + " with a certificate, use --no-password")
+                    .asRuntimeException();
+        }
     }
 
     /** Hashes a new password, truncated to the length that bcrypt supports. */

@@ -83,6 +83,10 @@ class FlagTableTest {
                 .containsExactlyInAnyOrder(
                         "auto-compaction-min-retention",
                         "auto-join",
+                        "bootstrap-file",
+                        "local-snapshot-dir",
+                        "local-snapshot-interval",
+                        "reject-empty-passwords",
                         "auto-maintenance",
                         "metrics-registry-folders",
                         "discovery-password-file",

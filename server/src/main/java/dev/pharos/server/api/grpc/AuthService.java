@@ -118,6 +118,9 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                 .setAuthUserChangePassword(
                         request.toBuilder().setPassword(password).setHashedPassword(hash));
         GrpcResponder.send(call, () -> {
+            if (request.getHashedPassword().isEmpty()) {
+                authenticator.requireAllowed(request.getPasswordBytes());
+            }
             CompletionStage<ResponseHeader> changed = request.getPassword().isEmpty()
                     ? auth.change(
                             ClientCredentials.currentPrincipal(),

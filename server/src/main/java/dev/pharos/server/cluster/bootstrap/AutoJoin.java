@@ -120,7 +120,7 @@ public final class AutoJoin {
     }
 
     /** The other founders may have no quorum without this member, so their client API may be unavailable. */
-    private static boolean awaitsFounder(RemoteCluster remote, Bootstrap founder) {
+    static boolean awaitsFounder(RemoteCluster remote, Bootstrap founder) {
         return remote.clusterId() == founder.identity().clusterId()
                 && remote.member(founder.identity().memberId())
                         .filter(self -> !self.hasStarted() && self.clientUrls().isEmpty())
@@ -180,13 +180,15 @@ public final class AutoJoin {
     }
 
     /**
-     * Starts requesting this member's promotion, if it is a learner with {@code --auto-join}.
+     * Starts requesting this member's promotion, if it is a learner with {@code --auto-join} or a bootstrap file.
      *
      * @return a task that stops the requests
      */
     public static Runnable startPromotion(
             ServerOptions options, BootstrapSources sources, long self, Supplier<ClusterState> cluster) {
-        if (!options.bootstrap().autoJoin() || !isLearner(self, cluster.get())) {
+        boolean isAutomatic =
+                options.bootstrap().autoJoin() || options.bootstrap().file().isPresent();
+        if (!isAutomatic || !isLearner(self, cluster.get())) {
             return () -> {};
         }
         Thread thread = new Thread(() -> new AutoJoin(options, sources).promote(self, cluster), "auto-join");
@@ -225,7 +227,27 @@ public final class AutoJoin {
         }
     }
 
-    private void requestPromotion(long self, ClusterState state) {
+    /** Needs no password, because the certificate of a peer is sufficient. Only the leader agrees. */
+    private void requestPromotionAsPeer(long self, ClusterState state) throws InterruptedException {
+        List<String> reasons = new ArrayList<>();
+        for (ClusterMember voter : state.sorted()) {
+            try {
+                if (!voter.isLearner()) {
+                    peers.promote(voter, self, "").get();
+                    return;
+                }
+            } catch (ExecutionException rejected) {
+                reasons.add(voter.name() + ": " + CompletionCause.of(rejected).getMessage());
+            }
+        }
+        logWaitReason("this member is still a learner: " + reasons);
+    }
+
+    private void requestPromotion(long self, ClusterState state) throws InterruptedException {
+        if (options.bootstrap().file().isPresent()) {
+            requestPromotionAsPeer(self, state);
+            return;
+        }
         MemberPromoteRequest request =
                 MemberPromoteRequest.newBuilder().setID(self).build();
         try {

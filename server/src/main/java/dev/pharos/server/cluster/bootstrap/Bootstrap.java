@@ -61,9 +61,12 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
         try {
             InitialMembers initialMembers = InitialMembers.of(options, sources);
             String name = options.member().name();
-            return options.bootstrap().state() == BootstrapOptions.ClusterState.NEW
+            Bootstrap founding = options.bootstrap().state() == BootstrapOptions.ClusterState.NEW
                     ? repeatFounding(initialMembers, name)
-                    : repeatJoin(new ClusterJoin(initialMembers.cluster(), name, sources));
+                    : this;
+            return founding.founders.isEmpty()
+                    ? repeatJoin(new ClusterJoin(initialMembers.cluster(), name, sources))
+                    : founding;
         } catch (ServerStartException | ClusterDiscoveryException outdated) {
             // The initial-cluster options may be out of date by now, and an existing log doesn't need them.
             return this;
@@ -97,6 +100,9 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
             throw new ServerStartException(mismatch.get());
         }
         ClusterJoin join = new ClusterJoin(cluster, name, sources);
+        if (options.bootstrap().file().isPresent()) {
+            return new OneTimeFounding(options, sources).foundOrJoin(join, createFounder(initialMembers, name));
+        }
         if (options.bootstrap().autoJoin()) {
             Optional<Bootstrap> founder = isNew ? Optional.of(createFounder(initialMembers, name)) : Optional.empty();
             return new AutoJoin(options, sources).joinOrFound(join, founder);
@@ -110,7 +116,7 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
     }
 
     /** Creates the first entries. All founders create the same list, because they order it by member ID. */
-    private static Bootstrap createFounder(InitialMembers initial, String name) {
+    static Bootstrap createFounder(InitialMembers initial, String name) {
         Map<Long, ClusterMember> byId = new TreeMap<>(Long::compareUnsigned);
         long self = 0;
         for (Map.Entry<String, List<ServerUrl>> member :

@@ -73,6 +73,11 @@ final class ClusterJoin {
         return fetchRemoteCluster(sources.peerClient()::members);
     }
 
+    /** Returns why the latest request to the other members has failed. */
+    String lastFailure() {
+        return lastFailure;
+    }
+
     private Optional<RemoteCluster> fetchRemoteCluster(Function<List<String>, Future<RemoteCluster>> ask)
             throws InterruptedException {
         List<String> urls = otherUrls();

@@ -70,9 +70,14 @@ public final class MemberTls implements AutoCloseable {
         TlsFiles effective = files.selfSigned()
                 ? generate(side, files, Stream.concat(listened.stream(), advertised.stream()))
                 : files;
+        // With pharos init, such a certificate was copied to the wrong machine. etcd's users may have their reasons.
+        List<String> requiredHosts = options.bootstrap().file().isPresent()
+                ? advertised.stream().map(ServerUrl::host).toList()
+                : List.of();
         return new TlsContext(
                 side + "s",
                 effective,
+                requiredHosts,
                 options.security().policy(),
                 () -> metrics.rejectedConnections.with(side + "s").increment(),
                 log);

@@ -70,9 +70,16 @@ public final class TlsContext implements AutoCloseable {
      * Loads the files.
      *
      * @param name the other side, for messages: {@code clients} or {@code peers}
+     * @param requiredHosts a certificate that does not cover them is not loaded
      * @throws SecuritySetupException if a file or a cipher suite can't be used
      */
-    TlsContext(String name, TlsFiles files, TlsPolicy policy, Runnable onRejected, ServerLog log) {
+    TlsContext(
+            String name,
+            TlsFiles files,
+            List<String> requiredHosts,
+            TlsPolicy policy,
+            Runnable onRejected,
+            ServerLog log) {
         this.onRejected = onRejected;
         this.name = name;
         this.files = files;
@@ -81,7 +88,7 @@ public final class TlsContext implements AutoCloseable {
             this.protocols = TlsProtocols.of(policy);
             this.material = new ReloadingFiles<>(
                     TlsMaterial.paths(files),
-                    () -> TlsMaterial.load(files),
+                    () -> TlsMaterial.load(files).requireHosts(requiredHosts),
                     reason -> log.warn("cannot load the changed TLS files; the previous versions remain in use")
                             .with("for", name)
                             .with("error", reason)

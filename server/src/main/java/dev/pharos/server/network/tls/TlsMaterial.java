@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CRL;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Comparator;
 import java.util.List;
@@ -89,6 +90,22 @@ record TlsMaterial(
             return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException | IOException impossible) {
             throw new IllegalStateException("this JVM cannot verify certificates", impossible);
+        }
+    }
+
+    /** @throws IllegalArgumentException if the served certificate does not cover one of these hosts */
+    TlsMaterial requireHosts(List<String> hosts) {
+        try {
+            for (String host : hosts) {
+                if (serving.isPresent()
+                        && !CertificateNames.covers(serving.get().chain().get(0), host)) {
+                    throw new IllegalArgumentException("the certificate is not valid for " + host
+                            + "; copy the files that were issued for this member");
+                }
+            }
+            return this;
+        } catch (CertificateException malformed) {
+            throw new IllegalArgumentException("cannot read the names in the certificate", malformed);
         }
     }
 

@@ -17,6 +17,6 @@ public final class TestTls {
         TlsClientAuth anyone = new TlsClientAuth(false, List.of(), List.of(), true);
         TlsFiles files = new TlsFiles(none, none, none, none, none, none, anyone, false);
         return new TlsContext(
-                "peers", files, new TlsPolicy(List.of(), "TLS1.2", none, 1), () -> {}, ServerLog.silent());
+                "peers", files, List.of(), new TlsPolicy(List.of(), "TLS1.2", none, 1), () -> {}, ServerLog.silent());
     }
 }
