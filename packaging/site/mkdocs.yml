@@ -83,6 +83,7 @@ nav:
           - use/eureka.md
       - use/local-cluster.md
   - Operate:
+      - operate/production.md
       - operate/checklist.md
       - operate/install.md
       - operate/kubernetes.md

@@ -18,7 +18,7 @@ final class ArchitectureTest {
             .allow("pharos.apps", "frame.output", "frame", "pharos.services")
             .allow("pharos.operate", "frame", "pharos.services")
             .allow("pharos.backup", "frame.output", "frame", "pharos.services", "pharos.operate")
-            .allow("pharos.cluster", "frame.output", "frame", "pharos.backup")
+            .allow("pharos.cluster", "frame.output", "frame", "pharos.services", "pharos.backup")
             .allow(
                     "pharos",
                     "frame",

@@ -11,6 +11,7 @@ import dev.pharos.cli.pharos.backup.BackupCommands;
 import dev.pharos.cli.pharos.backup.RestoreCommand;
 import dev.pharos.cli.pharos.backup.UndoCommand;
 import dev.pharos.cli.pharos.cluster.ClusterCommand;
+import dev.pharos.cli.pharos.cluster.InitCommand;
 import dev.pharos.cli.pharos.config.ConfigCommands;
 import dev.pharos.cli.pharos.operate.DoctorCommand;
 import dev.pharos.cli.pharos.operate.QuotaCommands;
@@ -43,6 +44,7 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
                 Optional.of(new CommandGroup(name, ConfigCommands.SUMMARY, ConfigCommands.FLAGS, ConfigCommands.all()));
             case "cluster" ->
                 Optional.of(new CommandGroup(name, ClusterCommand.SUMMARY, ClusterCommand.FLAGS, ClusterCommand.all()));
+            case "init" -> Optional.of(single(name, List.of(CommonFlags.OUTPUT), new InitCommand()));
             case "doctor" -> Optional.of(single(name, ServicesContext.FLAGS, new DoctorCommand()));
             case "top" -> Optional.of(single(name, ServicesContext.CONNECTION_FLAGS, new TopCommand()));
             case "quota" -> Optional.of(quota());

@@ -63,7 +63,7 @@ final class ClusterShell implements AutoCloseable {
         Files.createDirectories(root.resolve("scratch"));
         Launcher.program(
                 root.resolve("bin/pharos"),
-                "case $1 in cluster | apps | config | services | backup | restore | undo) "
+                "case $1 in init | cluster | apps | config | services | backup | restore | undo) "
                         + exec(TestJvm.program(PharosMain.class.getName()))
                         + ";;\nagent) shift; " + exec(TestJvm.program("dev.pharos.agent.AgentMain")) + ";; esac\n"
                         + startsMember);
@@ -96,11 +96,16 @@ final class ClusterShell implements AutoCloseable {
 
     /** Runs a command of {@code pharos cluster} in this JVM. */
     Ended run(String... arguments) throws InterruptedException {
+        return pharos(Stream.concat(Stream.of("cluster"), Stream.of(arguments)).toList());
+    }
+
+    /** Runs any command of {@code pharos} in this JVM. */
+    Ended pharos(List<String> arguments) throws InterruptedException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int status = new PharosProgram(
                         new ProcessContext(InputStream.nullInputStream(), out, err, environment, Set.of(), 3))
-                .run(Stream.concat(Stream.of("cluster"), Stream.of(arguments)).toList());
+                .run(arguments);
         return new Ended(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8), 0);
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("long")
 final class OnboardingTest {
-    private static String blocks(String page, String language) throws IOException {
+    static String blocks(String page, String language) throws IOException {
         return Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$")
                 .matcher(Files.readString(Path.of("../docs", page)))
                 .results()

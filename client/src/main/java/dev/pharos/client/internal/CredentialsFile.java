@@ -83,10 +83,11 @@ public record CredentialsFile(Map<String, String> values) {
 
     /** Returns the text of the file, without the certificates. */
     public String encode() {
-        return FIELDS.stream()
-                .filter(values::containsKey)
-                .map(field -> field + "=" + values.get(field) + "\n")
-                .collect(Collectors.joining());
+        return "# Credentials for Pharos. Keep this file secret, and set " + VARIABLE + " to its path.\n"
+                + FIELDS.stream()
+                        .filter(values::containsKey)
+                        .map(field -> field + "=" + values.get(field) + "\n")
+                        .collect(Collectors.joining());
     }
 
     @Override

@@ -107,6 +107,7 @@ public record NewCluster(Path database, long revision, long keys, String token, 
     /** Explains how other members join the member with this entry of {@code --initial-cluster}. */
     public static String howToGrow(String member) {
         return "Once this member is serving, start the others with empty data directories, their usual flags, and:\n"
-                + "  --auto-join --initial-cluster-state existing --initial-cluster " + member + ",NAME=ITS-PEER-URL\n";
+                + "  --auto-join --initial-cluster-state existing --initial-cluster " + member + ",NAME=ITS-PEER-URL\n"
+                + "If the cluster was created by pharos init, add no flags, and run: pharos cluster replace NAME\n";
     }
 }

@@ -118,8 +118,7 @@ record CredentialsIssuer(RunningCommand command, ServicesContext cluster, Applic
         String user = store.addUser(name, password);
 
         password.ifPresent(secret -> fields.putAll(Map.of("user", user, "password", secret)));
-        String text = "# Credentials for Pharos. Keep this file secret, and set " + CredentialsFile.VARIABLE
-                + " to its path.\n" + new CredentialsFile(fields).encode() + certificates;
+        String text = new CredentialsFile(fields).encode() + certificates;
         try {
             write(file, text);
         } catch (IOException unwritable) {

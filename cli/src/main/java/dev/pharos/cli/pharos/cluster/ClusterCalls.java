@@ -2,6 +2,7 @@ package dev.pharos.cli.pharos.cluster;
 
 import static dev.pharos.client.internal.Futures.getResponse;
 
+import com.google.common.collect.Comparators;
 import dev.pharos.cli.frame.NewPassword;
 import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
@@ -18,8 +19,11 @@ import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
 import dev.pharos.wire.proto.etcdserverpb.MemberPromoteRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberUpdateRequest;
+import dev.pharos.wire.proto.etcdserverpb.MoveLeaderRequest;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
 import java.io.IOException;
@@ -29,6 +33,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,21 +48,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The calls of one command to the members of a {@link ClusterDirectory}, as the user root. Not thread-safe. */
+/** The calls of one command to the members of a cluster, as the user root. Not thread-safe. */
 final class ClusterCalls implements AutoCloseable {
     static final long POLL_MILLIS = 100;
 
-    private final ClusterDirectory directory;
+    private final Supplier<ConnectionFlags> flags;
     private final Duration wait;
     private final Duration timeout;
     private final Map<List<String>, Client> clients = new HashMap<>();
 
     /**
+     * @param flags how to connect, apart from the endpoints
      * @param wait how long to retry a call that may succeed later
      * @param timeout of one attempt
      */
-    ClusterCalls(ClusterDirectory directory, Duration wait, Duration timeout) {
-        this.directory = directory;
+    ClusterCalls(Supplier<ConnectionFlags> flags, Duration wait, Duration timeout) {
+        this.flags = flags;
         this.wait = wait;
         this.timeout = timeout;
     }
@@ -82,17 +88,20 @@ final class ClusterCalls implements AutoCloseable {
     private RpcClient rpc(String endpoint, String user) {
         return clients.computeIfAbsent(
                         List.of(endpoint, user),
-                        absent -> ConnectionFlags.of(directory.clientFlags(), Map.of())
+                        absent -> flags.get()
+                                .with("discovery-srv", "")
                                 .with("endpoints", endpoint)
                                 .with("user", user)
                                 .builder()
-                                .connectTimeout(timeout)
+                                .connectTimeout(Comparators.max(
+                                        timeout,
+                                        flags.get().duration("dial-timeout").orElse(timeout)))
                                 .build())
                 .rpc();
     }
 
     private RpcClient rpc(String endpoint) {
-        return rpc(endpoint, directory.clientFlags().getOrDefault("user", ""));
+        return rpc(endpoint, flags.get().value("user").orElse(""));
     }
 
     /** Returns whether a member responds to clients, even if it only demands authentication. */
@@ -110,8 +119,8 @@ final class ClusterCalls implements AutoCloseable {
     }
 
     /** Asks a member for its status, once. */
-    CompletableFuture<StatusResponse> status(LocalMember member) {
-        return rpc(member.clientUrl()).maintenance().status(StatusRequest.getDefaultInstance(), timeout);
+    CompletableFuture<StatusResponse> status(String endpoint) {
+        return rpc(endpoint).maintenance().status(StatusRequest.getDefaultInstance(), timeout);
     }
 
     /** Returns a member's view of the membership; empty if it does not respond. */
@@ -125,8 +134,8 @@ final class ClusterCalls implements AutoCloseable {
     }
 
     /** Returns the address of a voter that has a leader. The member {@code avoided} is the last choice. */
-    String findContact(String avoided) throws IOException, InterruptedException {
-        List<LocalMember> candidates = new ArrayList<>(directory.members());
+    String findContact(List<LocalMember> members, String avoided) throws IOException, InterruptedException {
+        List<LocalMember> candidates = new ArrayList<>(members);
         candidates.removeIf(member -> !member.isActive());
         candidates.sort(Comparator.comparing(member -> member.name().equals(avoided)));
         List<String> found = new ArrayList<>();
@@ -149,8 +158,8 @@ final class ClusterCalls implements AutoCloseable {
     }
 
     /** Returns whether a running member serves a linearizable read. Does not log in, since a login needs a leader. */
-    boolean hasQuorum() throws IOException, InterruptedException {
-        for (LocalMember member : directory.members()) {
+    boolean hasQuorum(List<LocalMember> members) throws InterruptedException {
+        for (LocalMember member : members) {
             if (member.isActive() && servesLinearizableRead(member)) {
                 return true;
             }
@@ -185,7 +194,7 @@ final class ClusterCalls implements AutoCloseable {
 
     private boolean hasLeader(LocalMember member) throws InterruptedException {
         try {
-            StatusResponse status = getResponse(status(member));
+            StatusResponse status = getResponse(status(member.clientUrl()));
             return status.getLeader() != 0 && !status.getIsLearner();
         } catch (CallFailedException failure) {
             requireLogin(failure);
@@ -194,38 +203,68 @@ final class ClusterCalls implements AutoCloseable {
     }
 
     private void requireLogin(CallFailedException failure) {
-        if (failure.is(EtcdError.AUTH_FAILED)) {
+        Optional<String> file = flags.get().value("password-file");
+        if (failure.is(EtcdError.AUTH_FAILED) && file.isPresent()) {
             throw new IllegalStateException(
-                    "cannot log in as root; write the current password to " + directory.rootPassword(), failure);
+                    "cannot log in as root; write the current password to " + file.get(), failure);
         }
     }
 
     /** Returns the members of the cluster, as its leader has confirmed them. */
     List<Member> members(String contact) throws InterruptedException {
-        MemberListRequest request =
-                MemberListRequest.newBuilder().setLinearizable(true).build();
-        return retry("list the members", () -> rpc(contact).cluster().list(request, timeout))
+        return retry("list the members", () -> listMembers(contact))
                 .orElseThrow()
                 .getMembersList();
     }
 
+    /** Asks for the members, once. */
+    CompletableFuture<MemberListResponse> listMembers(String contact) {
+        return rpc(contact)
+                .cluster()
+                .list(MemberListRequest.newBuilder().setLinearizable(true).build(), timeout);
+    }
+
     /** Finds a member by its name or, before its first start, by its peer URL. */
-    static Optional<Member> find(List<Member> members, String name, Optional<LocalMember> local) {
+    static Optional<Member> find(List<Member> members, String name, Optional<String> peerUrl) {
         return members.stream()
                 .filter(member -> member.getName().equals(name)
                         || (member.getName().isEmpty()
-                                && local.map(LocalMember::peerUrl)
-                                        .filter(member.getPeerURLsList()::contains)
+                                && peerUrl.filter(member.getPeerURLsList()::contains)
                                         .isPresent()))
                 .findFirst();
     }
 
-    void addLearner(String contact, LocalMember member) throws InterruptedException {
+    /** A member without a name may have the URL, because an interrupted command has added it already. */
+    static void requireUnused(List<Member> members, String name, String peerUrl) {
+        for (Member other : members) {
+            if (other.getName().equals(name)
+                    || (!other.getName().isEmpty() && other.getPeerURLsList().contains(peerUrl))) {
+                throw new IllegalStateException("member " + other.getName() + " already uses this name or " + peerUrl
+                        + "; choose another name or port");
+            }
+        }
+    }
+
+    /** Returns the entries of {@code --initial-cluster} for a new member. */
+    static List<String> initialCluster(List<Member> members, String name, String peerUrl) {
+        List<String> cluster = new ArrayList<>(List.of(name + "=" + peerUrl));
+        members.stream()
+                .filter(other -> !other.getPeerURLsList().contains(peerUrl))
+                .forEach(other -> other.getPeerURLsList().forEach(url -> cluster.add(nameOf(other) + "=" + url)));
+        return cluster;
+    }
+
+    /** A member has no name until it has started. */
+    static String nameOf(Member member) {
+        return member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
+    }
+
+    void addLearner(String contact, String name, String peerUrl) throws InterruptedException {
         MemberAddRequest request = MemberAddRequest.newBuilder()
-                .addPeerURLs(member.peerUrl())
+                .addPeerURLs(peerUrl)
                 .setIsLearner(true)
                 .build();
-        retry("add " + member.name(), () -> rpc(contact).cluster().add(request, timeout), EtcdError.PEER_URL_EXISTS);
+        retry("add " + name, () -> rpc(contact).cluster().add(request, timeout), EtcdError.PEER_URL_EXISTS);
     }
 
     void promote(String contact, String name, long id) throws InterruptedException {
@@ -239,8 +278,31 @@ final class ClusterCalls implements AutoCloseable {
         retry("remove " + name, () -> rpc(contact).cluster().remove(request, timeout), EtcdError.MEMBER_NOT_FOUND);
     }
 
+    void changePeerUrl(String contact, Member member, String peerUrl) throws InterruptedException {
+        MemberUpdateRequest request = MemberUpdateRequest.newBuilder()
+                .setID(member.getID())
+                .addPeerURLs(peerUrl)
+                .build();
+        retry("move " + member.getName(), () -> rpc(contact).cluster().update(request, timeout));
+    }
+
+    /** Asks a member to hand its leadership over, which spares clients an election. */
+    void tryMoveLeader(String endpoint, long successor) throws InterruptedException {
+        try {
+            getResponse(rpc(endpoint)
+                    .maintenance()
+                    .moveLeader(
+                            MoveLeaderRequest.newBuilder()
+                                    .setTargetID(successor)
+                                    .build(),
+                            timeout));
+        } catch (CallFailedException notLeader) {
+            // Otherwise, the other members elect a leader.
+        }
+    }
+
     /** Enables authentication unless it is enabled. Can be repeated after an interruption. */
-    void enableAuth(String contact) throws InterruptedException {
+    void enableAuth(String contact, Path passwordFile) throws InterruptedException {
         AuthRpc auth = rpc(contact, "").auth();
         String what = "enable authentication";
         if (retry(what, () -> auth.status(AuthStatusRequest.getDefaultInstance(), timeout), EtcdError.USER_EMPTY)
@@ -248,7 +310,7 @@ final class ClusterCalls implements AutoCloseable {
                 .orElse(true)) {
             return;
         }
-        String password = NewPassword.inFile(directory.rootPassword());
+        String password = NewPassword.inFile(passwordFile);
         AuthUserAddRequest user = AuthUserAddRequest.newBuilder()
                 .setName("root")
                 .setPassword(password)

@@ -7,6 +7,9 @@ import dev.pharos.cli.frame.Confirmation;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.backup.BackupCommands;
+import dev.pharos.cli.pharos.services.ServicesContext;
+import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.internal.CredentialsFile;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.runtime.process.ExitException;
@@ -17,8 +20,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -26,20 +31,30 @@ import java.util.stream.Stream;
 /** A command of {@code pharos cluster}. */
 public final class ClusterCommand implements Command {
     public static final String SUMMARY = """
-            Runs a cluster on this machine. All files are in one directory, DIR: a member's data is in DIR/NAME/data,
+            For a cluster on several machines, use status, add, replace, move, remove and renew. Choose the cluster
+            with the --dir from "pharos init", or with its credentials. See docs/operate/production.md.
+
+            "start" runs a cluster on this machine. All files are in DIR: a member's data is in DIR/NAME/data,
             its log is DIR/NAME/log, and the files of former members are in DIR/removed.
             ". DIR/env" points etcdctl and the other clients at the cluster.
             Commands are idempotent, but add and join create another member each time unless you specify a NAME.""";
 
+    private static final String DEFAULT_DIRECTORY = "pharos-cluster";
+
     /** The flags of all commands. */
-    public static final List<Flag> FLAGS = List.of(
-            Flag.string("dir", "pharos-cluster", "cluster directory; also set by PHAROS_CLUSTER_DIR")
-                    .withShorthand('d'),
-            Flag.integer("port", "23790", "first port to try for new members; also set by PHAROS_CLUSTER_PORT")
-                    .withShorthand('p'),
-            Flag.duration("wait", "3m", "timeout for members to start and for membership changes")
-                    .withShorthand('w'),
-            CommonFlags.OUTPUT);
+    public static final List<Flag> FLAGS = Stream.concat(
+                    Stream.of(
+                            Flag.string("dir", DEFAULT_DIRECTORY, "cluster directory; also set by PHAROS_CLUSTER_DIR")
+                                    .withShorthand('d'),
+                            Flag.integer(
+                                            "port",
+                                            "23790",
+                                            "first port to try for new members; also set by PHAROS_CLUSTER_PORT")
+                                    .withShorthand('p'),
+                            Flag.duration("wait", "3m", "timeout for members to start and for membership changes")
+                                    .withShorthand('w')),
+                    ServicesContext.CONNECTION_FLAGS.stream())
+            .toList();
 
     private static final String START = """
             Creates a cluster, or starts its stopped members
@@ -53,16 +68,34 @@ public final class ClusterCommand implements Command {
         void run(ClusterOperations cluster, List<String> arguments) throws IOException, InterruptedException;
     }
 
-    private final CommandSyntax syntax;
-    private final Action action;
-
-    private ClusterCommand(CommandSyntax syntax, Action action) {
-        this.syntax = syntax;
-        this.action = action;
+    /** What a command does for a cluster on other machines. */
+    private interface RemoteAction {
+        void run(RemoteOperations cluster, List<String> arguments) throws IOException, InterruptedException;
     }
 
-    private static Command command(String name, String arguments, String summary, Action action, Flag... flags) {
-        return new ClusterCommand(new CommandSyntax(name, arguments, summary, flags), action);
+    private final CommandSyntax syntax;
+    private final Optional<Action> localAction;
+    private final Optional<RemoteAction> remoteAction;
+
+    private ClusterCommand(CommandSyntax syntax, Optional<Action> localAction, Optional<RemoteAction> remoteAction) {
+        this.syntax = syntax;
+        this.localAction = localAction;
+        this.remoteAction = remoteAction;
+    }
+
+    private static ClusterCommand command(String name, String arguments, String summary, Action action, Flag... flags) {
+        return new ClusterCommand(
+                new CommandSyntax(name, arguments, summary, flags), Optional.of(action), Optional.empty());
+    }
+
+    private static Command remoteCommand(
+            String name, String arguments, String summary, RemoteAction action, Flag... flags) {
+        return new ClusterCommand(
+                new CommandSyntax(name, arguments, summary, flags), Optional.empty(), Optional.of(action));
+    }
+
+    private Command orRemotely(RemoteAction action) {
+        return new ClusterCommand(syntax, localAction, Optional.of(action));
     }
 
     /** Returns all commands, in the order of the help page. */
@@ -80,12 +113,14 @@ public final class ClusterCommand implements Command {
                         START,
                         ClusterOperations::start,
                         Flag.bool("secure", "enable TLS and authentication; the secrets are stored in DIR/security")),
-                command("status", "", "Shows the status of the members", (cluster, none) -> cluster.status()),
+                command("status", "", "Shows the status of the members", (cluster, none) -> cluster.status())
+                        .orRemotely((cluster, none) -> cluster.status()),
                 command(
-                        "endpoints",
-                        "",
-                        "Prints the members' addresses, for --endpoints",
-                        (cluster, none) -> cluster.endpoints()),
+                                "endpoints",
+                                "",
+                                "Prints the members' addresses, for --endpoints",
+                                (cluster, none) -> cluster.endpoints())
+                        .orRemotely((cluster, none) -> cluster.endpoints()),
                 command(
                         "stop",
                         "[NAME...]",
@@ -116,11 +151,12 @@ public final class ClusterCommand implements Command {
     private static Stream<Command> forMembership() {
         return Stream.of(
                 command(
-                        "add",
-                        "[NAME]",
-                        "Adds a member to the running cluster, and starts it",
-                        ClusterOperations::add,
-                        LEARNER),
+                                "add",
+                                "[NAME|NAME=HOST]",
+                                "Adds a member; starts it on this machine, or writes its directory for another one",
+                                ClusterOperations::add,
+                                LEARNER)
+                        .orRemotely(RemoteOperations::add),
                 command(
                         "join",
                         "HOST:PORT [NAME]",
@@ -128,20 +164,36 @@ public final class ClusterCommand implements Command {
                         ClusterOperations::join,
                         LEARNER),
                 command(
-                        "promote",
-                        "NAME",
-                        "Promotes a learner to a voting member once it has caught up",
-                        (cluster, names) -> cluster.promote(names.get(0))),
+                                "promote",
+                                "NAME",
+                                "Promotes a learner to a voting member once it has caught up",
+                                (cluster, names) -> cluster.promote(names.get(0)))
+                        .orRemotely((cluster, names) -> cluster.promote(names.get(0))),
                 command(
-                        "remove",
-                        "NAME",
-                        "Removes a member; its data is kept in DIR/removed",
-                        (cluster, names) -> cluster.remove(names.get(0))),
+                                "remove",
+                                "NAME",
+                                "Removes a member; its data is kept in DIR/removed",
+                                (cluster, names) -> cluster.remove(names.get(0)),
+                                Confirmation.YES)
+                        .orRemotely((cluster, names) -> cluster.remove(names.get(0))),
                 command(
-                        "replace",
-                        "NAME",
-                        "Removes a dead member, and adds a new member in its place",
-                        (cluster, names) -> cluster.replace(names.get(0))));
+                                "replace",
+                                "NAME[=HOST]",
+                                "Removes a dead member, and adds a new member in its place",
+                                (cluster, names) -> cluster.replace(names.get(0)),
+                                Confirmation.YES)
+                        .orRemotely((cluster, names) -> cluster.replace(names.get(0))),
+                remoteCommand(
+                        "move",
+                        "NAME=HOST",
+                        "Changes the address of a member that keeps its data",
+                        (cluster, names) -> cluster.move(names.get(0)),
+                        Flag.bool("offline", "only rewrite its directory, for a restore on other machines")),
+                remoteCommand(
+                        "renew",
+                        "[NAME...]",
+                        "Issues new certificates for the named members, or all members",
+                        RemoteOperations::renew));
     }
 
     private static Stream<Command> forRecovery() {
@@ -194,23 +246,110 @@ public final class ClusterCommand implements Command {
             recoverInPlace(command);
             return;
         }
+        ClusterDirectory directory = new ClusterDirectory(RawProcessArguments.path(setting(command, "dir")));
+        if (isRemote(command, directory)) {
+            runRemotely(command, new ProductionDirectory(directory.root()), arguments);
+            return;
+        }
+        Action action = localAction.orElseThrow(() -> ExitException.badArguments(
+                "this command needs the directory that pharos init has created; specify it with --dir"));
         String port = setting(command, "port");
         if (!port.matches("[1-9][0-9]{0,4}") || Integer.parseInt(port) >= 65_535) {
             throw ExitException.badArguments("--port must be from 1 to 65534, not " + port);
         }
-        ClusterDirectory directory = new ClusterDirectory(RawProcessArguments.path(setting(command, "dir")));
         try (ClusterOperations cluster = new ClusterOperations(command, directory, Integer.parseInt(port))) {
             if (!Set.of("start", "join", "restore").contains(syntax.path())
                     && directory.members().isEmpty()) {
                 throw new IllegalStateException(
                         "there is no cluster in " + directory.root() + "; start one, or specify its --dir");
             }
-            if (Set.of("status", "endpoints").contains(syntax.path())) {
+            if (isReadOnly()) {
                 action.run(cluster, arguments);
                 return;
             }
-            change(command, directory, cluster, arguments);
+            whileLocked(command, directory.root(), () -> {
+                directory.completeSuccession().forEach(command::printDiagnostic);
+                action.run(cluster, arguments);
+                if (!directory.isSecure() || Files.exists(directory.variables())) {
+                    directory.saveVariables();
+                }
+            });
             if (isJson) {
+                cluster.showMembers();
+            }
+        }
+    }
+
+    private boolean isReadOnly() {
+        return Set.of("status", "endpoints").contains(syntax.path());
+    }
+
+    /** Refuses to guess, because a local cluster and a production cluster often have members of the same names. */
+    private boolean isRemote(RunningCommand command, ClusterDirectory directory) throws IOException {
+        if (ConnectionFlags.LOCATION.stream()
+                .anyMatch(flag -> command.arguments().isSet(flag.name()))) {
+            return true;
+        }
+        ProductionDirectory named = new ProductionDirectory(directory.root());
+        Optional<Path> credentials = credentials(command);
+        if (remoteAction.isEmpty()
+                || credentials.isEmpty()
+                || command.arguments().isSet("dir")) {
+            return named.exists();
+        }
+        List<String> urls = named.exists()
+                ? named.members().stream().map(MemberAddress::clientUrl).toList()
+                : directory.members().stream().map(LocalMember::clientUrl).toList();
+        if (urls.isEmpty() && setting(command, "dir").equals(DEFAULT_DIRECTORY)) {
+            return true;
+        }
+        if (Files.exists(credentials.get())
+                && CredentialsFile.read(credentials.get()).endpoints().stream()
+                        .map(Object::toString)
+                        .noneMatch(urls::contains)) {
+            throw ExitException.badArguments(ByteText.ofUnicode(
+                    "the cluster directory is " + directory.root() + ", but " + CredentialsFile.VARIABLE
+                            + " is for another cluster; choose one with --dir or --credentials"));
+        }
+        return named.exists();
+    }
+
+    private static Optional<Path> credentials(RunningCommand command) {
+        return command.arguments()
+                .optionalString("credentials")
+                .or(() -> Optional.ofNullable(
+                        command.processContext().environment().get(CredentialsFile.VARIABLE)))
+                .filter(path -> !path.isEmpty())
+                .map(RawProcessArguments::path);
+    }
+
+    /** The directory and the credentials each imply the other, so that they never belong to different clusters. */
+    private void runRemotely(RunningCommand command, ProductionDirectory named, List<String> arguments)
+            throws IOException, InterruptedException {
+        RemoteAction action = remoteAction.orElseThrow(() -> ExitException.badArguments("pharos cluster "
+                + syntax.path() + " works only for a cluster on this machine; see docs/operate/production.md"));
+        if (command.arguments().isSet("dir")
+                && (!named.exists() || command.arguments().isSet("credentials"))) {
+            throw ExitException.badArguments(
+                    "--dir already says how to connect; omit either it or the connection flags");
+        }
+        Optional<Path> credentials = named.exists() && !command.arguments().isSet("credentials")
+                ? Optional.of(named.adminCredentials())
+                : credentials(command);
+        Optional<ProductionDirectory> directory =
+                credentials.isPresent() ? ProductionDirectory.ofAdminCredentials(credentials.get()) : Optional.empty();
+        Map<String, String> environment = new HashMap<>(command.processContext().environment());
+        credentials.ifPresent(file -> environment.put(CredentialsFile.VARIABLE, ByteText.ofUnicode(file.toString())));
+        try (RemoteOperations cluster =
+                new RemoteOperations(command, directory, ServicesContext.connectionFlags(command, environment))) {
+            if (isReadOnly() || directory.isEmpty()) {
+                action.run(cluster, arguments);
+            } else {
+                whileLocked(command, directory.get().root(), () -> action.run(cluster, arguments));
+            }
+            boolean isOffline =
+                    syntax.path().equals("renew") || command.arguments().isSet("offline");
+            if (CommonFlags.isJsonOutput(command.arguments()) && !isReadOnly() && !isOffline) {
                 cluster.showMembers();
             }
         }
@@ -247,24 +386,22 @@ public final class ClusterCommand implements Command {
         }
     }
 
-    /** Runs the action while no other command changes the cluster. */
-    private void change(
-            RunningCommand command, ClusterDirectory directory, ClusterOperations cluster, List<String> arguments)
+    private interface Change {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /** Makes a change while no other command changes the cluster of this directory. */
+    private static void whileLocked(RunningCommand command, Path directory, Change change)
             throws IOException, InterruptedException {
-        Path file = Files.createDirectories(directory.root()).resolve("lock");
+        Path file = Files.createDirectories(directory).resolve("lock");
         try (FileChannel lock = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (lock.tryLock() == null) {
                 command.printDiagnostic("waiting for another command that is changing this cluster");
                 if (!ClusterCalls.await(command.arguments().duration("wait"), () -> lock.tryLock() != null)) {
-                    throw new IllegalStateException(
-                            "another command is still changing the cluster in " + directory.root());
+                    throw new IllegalStateException("another command is still changing the cluster in " + directory);
                 }
             }
-            directory.completeSuccession().forEach(command::printDiagnostic);
-            action.run(cluster, arguments);
-            if (!directory.isSecure() || Files.exists(directory.variables())) {
-                directory.saveVariables();
-            }
+            change.run();
         }
     }
 

@@ -31,10 +31,10 @@ final class ClusterDirectory {
     private static final String REMOVED = "removed";
     private static final String SUCCESSOR = ".successor";
     private static final String MEMBER_NAME = "pharos-member";
-    private static final Duration AUTHORITY_VALIDITY = Duration.ofDays(3650);
+    static final Duration AUTHORITY_VALIDITY = Duration.ofDays(3650);
 
     /** The longest that all browsers accept. */
-    private static final Duration MEMBER_VALIDITY = Duration.ofDays(825);
+    static final Duration MEMBER_VALIDITY = Duration.ofDays(825);
 
     private final Path root;
 
@@ -105,13 +105,13 @@ final class ClusterDirectory {
     }
 
     /** Moves the files of a former member away, so that it can't be started again, and returns where they are. */
-    Path moveToRemoved(LocalMember member) throws IOException {
-        Path removed = Files.createDirectories(root.resolve(REMOVED));
+    static Path moveToRemoved(Path member) throws IOException {
+        Path removed = Files.createDirectories(member.resolveSibling(REMOVED));
         int number = 1;
-        while (Files.exists(removed.resolve(member.name() + "." + number))) {
+        while (Files.exists(removed.resolve(member.getFileName() + "." + number))) {
             number++;
         }
-        return Files.move(member.directory(), removed.resolve(member.name() + "." + number));
+        return Files.move(member, removed.resolve(member.getFileName() + "." + number));
     }
 
     String endpoints() throws IOException {
@@ -169,7 +169,8 @@ final class ClusterDirectory {
         for (LocalMember member : new ClusterDirectory(successor).members()) {
             Optional<LocalMember> former = find(member.name());
             if (former.isPresent() && Files.exists(former.get().data())) {
-                messages.add("moved the old files of " + member.name() + " to " + moveToRemoved(former.get()));
+                messages.add("moved the old files of " + member.name() + " to "
+                        + moveToRemoved(former.get().directory()));
             }
             DurableDirectories.remove(root.resolve(member.name()));
             DurableFiles.rename(member.directory(), root.resolve(member.name()));

@@ -5,6 +5,7 @@ import dev.pharos.cli.frame.Confirmation;
 import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.backup.BackupCommands;
+import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.datadir.DataDir;
@@ -33,9 +34,8 @@ import java.util.stream.Collectors;
 
 /** What the commands of {@code pharos cluster} do. One command uses an instance. */
 final class ClusterOperations implements AutoCloseable {
-    private static final Duration ELECTION_TIME = Duration.ofSeconds(5);
+    static final int MAX_MEMBERS = 7;
 
-    private static final int MAX_MEMBERS = 7;
     private static final int DEFAULT_MEMBERS = 3;
     private static final Duration SELF_EXIT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -53,7 +53,7 @@ final class ClusterOperations implements AutoCloseable {
         this.firstPort = firstPort;
         Duration wait = arguments.duration("wait");
         this.calls = new ClusterCalls(
-                directory,
+                () -> ConnectionFlags.of(directory.clientFlags(), Map.of()),
                 wait,
                 Duration.ofSeconds(5L * command.processContext().slowdown()));
         this.processes =
@@ -61,10 +61,14 @@ final class ClusterOperations implements AutoCloseable {
     }
 
     /** Prints progress. With JSON output, standard output has only the status at the end. */
-    private void report(String line) {
-        (CommonFlags.isJsonOutput(arguments) ? command.err() : command.out())
+    static void report(RunningCommand command, String line) {
+        (CommonFlags.isJsonOutput(command.arguments()) ? command.err() : command.out())
                 .line(ByteText.ofUnicode(line))
                 .flush();
+    }
+
+    private void report(String line) {
+        report(command, line);
     }
 
     MemberProcesses processes() {
@@ -105,7 +109,7 @@ final class ClusterOperations implements AutoCloseable {
         List<LocalMember> members = named(names);
         processes.start(members);
         if (directory.isSecure() && (asksForSecurity || !Files.exists(directory.variables()))) {
-            calls.enableAuth(members.get(0).clientUrl());
+            calls.enableAuth(members.get(0).clientUrl(), directory.rootPassword());
             report("TLS and authentication are enabled. The password of the user root is in "
                     + directory.rootPassword());
         }
@@ -115,6 +119,10 @@ final class ClusterOperations implements AutoCloseable {
             report("To point etcdctl and the other clients at this cluster, run: . "
                     + TerminalText.shellWord(directory.variables().toString()));
         }
+    }
+
+    private String findContact(String avoided) throws IOException, InterruptedException {
+        return calls.findContact(directory.members(), avoided);
     }
 
     private IllegalStateException rejection(String reason) {
@@ -174,7 +182,7 @@ final class ClusterOperations implements AutoCloseable {
         if (known.isPresent()
                 && !known.get().isRunning()
                 && !Files.exists(known.get().data())) {
-            joinAsLearner(contact.isPresent() ? contact.get() : calls.findContact(name), known.get(), isLearner);
+            joinAsLearner(contact.isPresent() ? contact.get() : findContact(name), known.get(), isLearner);
         } else if (known.isPresent()) {
             if (contact.isPresent()
                     && calls.members(contact.get()).stream()
@@ -185,13 +193,13 @@ final class ClusterOperations implements AutoCloseable {
             }
             processes.start(named(List.of(name)));
             if (!isLearner) {
-                promote(contact.isPresent() ? contact.get() : calls.findContact(name), name);
+                promote(contact.isPresent() ? contact.get() : findContact(name), name);
             }
         } else if (directory.members().size() >= MAX_MEMBERS) {
             throw rejection("already has the maximum of " + MAX_MEMBERS + " members");
         } else {
             LocalMember member = directory.newMember(name, firstPort);
-            joinAsLearner(contact.isPresent() ? contact.get() : calls.findContact(""), member, isLearner);
+            joinAsLearner(contact.isPresent() ? contact.get() : findContact(""), member, isLearner);
         }
     }
 
@@ -201,25 +209,14 @@ final class ClusterOperations implements AutoCloseable {
      */
     private void joinAsLearner(String contact, LocalMember member, boolean isLearner)
             throws IOException, InterruptedException {
-        List<String> cluster = new ArrayList<>(List.of(member.name() + "=" + member.peerUrl()));
-        for (Member other : calls.members(contact)) {
-            if (other.getPeerURLsList().contains(member.peerUrl())
-                    && other.getName().isEmpty()) {
-                // An interrupted command has added it already.
-                continue;
-            }
-            if (other.getName().equals(member.name()) || other.getPeerURLsList().contains(member.peerUrl())) {
-                throw new IllegalStateException("member " + other.getName() + " already uses this name or "
-                        + member.peerUrl() + "; choose another name or --port");
-            }
-            String name = other.getName().isEmpty() ? Long.toHexString(other.getID()) : other.getName();
-            other.getPeerURLsList().forEach(url -> cluster.add(name + "=" + url));
-        }
+        List<Member> members = calls.members(contact);
+        ClusterCalls.requireUnused(members, member.name(), member.peerUrl());
+        List<String> cluster = ClusterCalls.initialCluster(members, member.name(), member.peerUrl());
         report("adding " + member.name());
         // Saved first, so that this command can be resumed if it is interrupted.
         member.save("existing", String.join(",", cluster));
         try {
-            calls.addLearner(contact, member);
+            calls.addLearner(contact, member.name(), member.peerUrl());
         } catch (IllegalStateException failure) {
             if (!(failure.getCause() instanceof CallOutcomeUnknownException)) {
                 DurableDirectories.remove(member.directory());
@@ -241,11 +238,12 @@ final class ClusterOperations implements AutoCloseable {
     }
 
     void promote(String name) throws IOException, InterruptedException {
-        promote(calls.findContact(""), name);
+        promote(findContact(""), name);
     }
 
     private void promote(String contact, String name) throws IOException, InterruptedException {
-        Member member = ClusterCalls.find(calls.members(contact), name, directory.find(name))
+        Member member = ClusterCalls.find(
+                        calls.members(contact), name, directory.find(name).map(LocalMember::peerUrl))
                 .orElseThrow(() -> rejection("has no member " + name));
         if (member.getIsLearner()) {
             calls.promote(contact, name, member.getID());
@@ -256,7 +254,8 @@ final class ClusterOperations implements AutoCloseable {
     /** Removes a member from the cluster, if it belongs to it. */
     private void leave(String contact, String name) throws IOException, InterruptedException {
         List<Member> members = calls.members(contact);
-        Optional<Member> member = ClusterCalls.find(members, name, directory.find(name));
+        Optional<Member> member =
+                ClusterCalls.find(members, name, directory.find(name).map(LocalMember::peerUrl));
         if (member.isPresent() && members.size() == 1) {
             throw rejection("cannot remove its only member, " + name + "; to stop it, use pharos cluster stop");
         } else if (member.isPresent()) {
@@ -270,7 +269,7 @@ final class ClusterOperations implements AutoCloseable {
     }
 
     void remove(String name) throws IOException, InterruptedException {
-        leave(calls.findContact(name), name);
+        leave(findContact(name), name);
         Optional<LocalMember> member = directory.find(name);
         if (member.isPresent()) {
             // The member exits when it learns of its removal, unless it is frozen.
@@ -283,7 +282,7 @@ final class ClusterOperations implements AutoCloseable {
     }
 
     private void moveToRemoved(LocalMember member) throws IOException {
-        report("moved the old files of " + member.name() + " to " + directory.moveToRemoved(member));
+        report("moved the old files of " + member.name() + " to " + ClusterDirectory.moveToRemoved(member.directory()));
     }
 
     private static void requireDead(LocalMember member, String reason) {
@@ -299,7 +298,7 @@ final class ClusterOperations implements AutoCloseable {
         }
         LocalMember member = directory.member(name);
         requireDead(member, "only a dead member can be replaced (pharos cluster kill " + name + ")");
-        String contact = calls.findContact(name);
+        String contact = findContact(name);
         for (Member other : calls.members(contact)) {
             if (other.getIsLearner()
                     && !other.getPeerURLsList().contains(member.peerUrl())
@@ -310,7 +309,7 @@ final class ClusterOperations implements AutoCloseable {
         }
         leave(contact, name);
         moveToRemoved(member);
-        joinAsLearner(calls.findContact(""), member, false);
+        joinAsLearner(findContact(""), member, false);
     }
 
     void restore(List<String> words) throws IOException, InterruptedException {
@@ -335,7 +334,7 @@ final class ClusterOperations implements AutoCloseable {
     void recover(List<String> names) throws IOException, InterruptedException {
         List<LocalMember> running =
                 directory.members().stream().filter(LocalMember::isRunning).toList();
-        if (calls.hasQuorum()) {
+        if (calls.hasQuorum(directory.members())) {
             throw rejection("has a leader and a quorum; to replace a dead member, use pharos cluster replace");
         }
         try (WorkDirectory work = WorkDirectory.create(command.processContext().environment())) {
@@ -379,7 +378,7 @@ final class ClusterOperations implements AutoCloseable {
         report(cluster.consequences().stripTrailing());
         processes.waitingLonger(cluster.leaseWait()).start(members);
         if (directory.isSecure()) {
-            calls.enableAuth(members.get(0).clientUrl());
+            calls.enableAuth(members.get(0).clientUrl(), directory.rootPassword());
             // Fails if root has another password in the backup.
             calls.members(members.get(0).clientUrl());
         }
@@ -397,13 +396,13 @@ final class ClusterOperations implements AutoCloseable {
         List<LocalMember> members = directory.members();
         long running = members.stream().filter(LocalMember::isActive).count();
         boolean hasQuorum = 2 * running > members.size();
-        long deadline = System.nanoTime() + ELECTION_TIME.toNanos();
+        long deadline = System.nanoTime() + ClusterStatus.ELECTION_TIME.toNanos();
         ClusterStatus status = ClusterStatus.of(members, calls);
         while (hasQuorum && !status.hasLeader() && System.nanoTime() - deadline < 0) {
             TimeUnit.MILLISECONDS.sleep(ClusterCalls.POLL_MILLIS);
             status = ClusterStatus.of(members, calls);
         }
-        print(status);
+        status.print(command);
         if (!status.hasLeader()) {
             throw rejection("is unavailable: " + running + " of its " + members.size() + " members are running"
                     + (hasQuorum ? ", but there is no leader. Check their logs." : ". Run pharos cluster start.")
@@ -413,18 +412,17 @@ final class ClusterOperations implements AutoCloseable {
 
     /** Shows the members after a change, which has succeeded even if it has stopped the cluster. */
     void showMembers() throws IOException, InterruptedException {
-        print(ClusterStatus.of(directory.members(), calls));
-    }
-
-    private void print(ClusterStatus status) {
-        command.out().line(ByteText.ofUnicode(CommonFlags.isJsonOutput(arguments) ? status.json() : status.table()));
+        ClusterStatus.of(directory.members(), calls).print(command);
     }
 
     void endpoints() throws IOException {
-        String endpoints = directory.endpoints();
+        printEndpoints(command, directory.endpoints());
+    }
+
+    static void printEndpoints(RunningCommand command, String endpoints) {
         command.out()
                 .line(
-                        CommonFlags.isJsonOutput(arguments)
+                        CommonFlags.isJsonOutput(command.arguments())
                                 ? "[\"" + endpoints.replace(",", "\",\"") + "\"]"
                                 : endpoints);
     }

@@ -1,6 +1,4 @@
-/**
- * The commands of {@code pharos cluster}, which run a cluster on this machine. The members are processes of their own.
- */
+/** {@code pharos init} and {@code pharos cluster}, for clusters on several machines and on this one. */
 @NullMarked
 package dev.pharos.cli.pharos.cluster;
 

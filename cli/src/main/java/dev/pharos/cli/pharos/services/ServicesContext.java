@@ -63,7 +63,8 @@ public final class ServicesContext implements AutoCloseable {
         this.command = command;
         this.isJson = CommonFlags.isJsonOutput(command.arguments());
         this.keys = keys;
-        this.flags = ExitException.checkingArguments(() -> connectionFlags(command));
+        this.flags = ExitException.checkingArguments(
+                () -> connectionFlags(command, command.processContext().environment()));
         this.timeout = ExitException.checkingArguments(
                 () -> flags.duration("command-timeout").orElseThrow());
         this.client = ExitException.checkingArguments(() -> flags.builder().build());
@@ -111,10 +112,9 @@ public final class ServicesContext implements AutoCloseable {
         }
     }
 
-    private static ConnectionFlags connectionFlags(RunningCommand command) {
-        ConnectionFlags flags = ConnectionFlags.of(
-                toUnicode(command.arguments().values()),
-                toUnicode(command.processContext().environment()));
+    /** Returns the connection flags of a command, and asks for a missing password. */
+    public static ConnectionFlags connectionFlags(RunningCommand command, Map<String, String> environment) {
+        ConnectionFlags flags = ConnectionFlags.of(toUnicode(command.arguments().values()), toUnicode(environment));
         for (Map.Entry<String, String> timeout : command.defaultTimeouts().entrySet()) {
             if (flags.duration(timeout.getKey()).isEmpty()) {
                 flags = flags.with(timeout.getKey(), timeout.getValue());
