@@ -455,7 +455,10 @@ public final class KvServer implements AutoCloseable {
         resources.register(PeerEndpoints.open(componentOptions, peerLoops, router, admission, log));
     }
 
-    /** Blocks until this member's name and client URLs are published, and a cluster version is set. */
+    /**
+     * Lets the member take part in Raft once that is safe. Blocks until its name and client URLs are published, and a
+     * new cluster has its version and its first users.
+     */
     private void joinCluster(
             RestoreCheck restoreCheck,
             OneTimeFounding founding,
@@ -499,7 +502,6 @@ public final class KvServer implements AutoCloseable {
                         resources.register(LocalSnapshots.start(snapshots, () -> Backup.of(store.backend()), log)));
         resources.register(new ShutdownLeaderTransfer(member, membership, componentOptions, log)::run);
         resources.register(CorruptionCheckScheduler.start(options, member, peerHashes, log));
-
         ClusterMonitor monitor = diagnostics.monitor();
         apis.startMaintenance(monitor);
         AutoCompactionTask.start(

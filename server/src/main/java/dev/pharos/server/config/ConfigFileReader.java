@@ -97,13 +97,8 @@ record ConfigFileReader(FlagTable table, OptionValues values, Path file) {
                 return;
             }
             if (i == parts.length - 1) {
-                set(
-                        flag,
-                        flagType,
-                        YamlValueReader.read(value, path, flagType)
-                                .replace(
-                                        DIRECTORY,
-                                        String.valueOf(file.toAbsolutePath().getParent())));
+                String directory = String.valueOf(file.toAbsolutePath().getParent());
+                set(flag, flagType, YamlValueReader.read(value, path, flagType).replace(DIRECTORY, directory));
             } else if (value instanceof MappingNode nested) {
                 mapping = nested;
             } else {

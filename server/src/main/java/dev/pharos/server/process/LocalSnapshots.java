@@ -109,7 +109,8 @@ public final class LocalSnapshots implements AutoCloseable {
     }
 
     /**
-     * A member exits when its disk is full, so all snapshots but the newest give way. Returns false, and deletes nothing, if that would not suffice for a new snapshot.
+     * A member exits when its disk is full, so all snapshots but the newest give way. Returns false, and deletes
+     * nothing, if that would not suffice for a new snapshot.
      */
     private boolean makeRoom(long bytes, NavigableSet<String> names) throws IOException {
         File disk = options.directory().toFile();

@@ -172,7 +172,7 @@ public final class ClusterCommand implements Command {
                 command(
                                 "remove",
                                 "NAME",
-                                "Removes a member; its data is kept in DIR/removed",
+                                "Removes a member; its directory is kept in DIR/removed",
                                 (cluster, names) -> cluster.remove(names.get(0)),
                                 Confirmation.YES)
                         .orRemotely((cluster, names) -> cluster.remove(names.get(0))),

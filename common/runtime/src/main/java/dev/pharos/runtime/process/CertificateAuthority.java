@@ -139,7 +139,6 @@ public record CertificateAuthority(Identity identity) {
                     subject,
                     keys.getPublic());
             JcaX509ExtensionUtils ids = new JcaX509ExtensionUtils();
-
             builder.addExtension(
                     Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(keys.getPublic()));
             // Another organization may have computed the identifier of its key differently.
