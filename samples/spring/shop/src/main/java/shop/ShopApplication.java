@@ -23,7 +23,7 @@ public class ShopApplication {
     @Bean
     @LoadBalanced
     static RestClient.Builder restClient(RestClientBuilderConfigurer configurer) {
-        return configurer.configure(RestClient.builder());
+        return configurer.configure(RestClient.builder()); // keeps Boot's tracing and JSON settings
     }
 
     @FeignClient("orders")
