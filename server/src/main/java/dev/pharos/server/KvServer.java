@@ -42,7 +42,7 @@ import dev.pharos.server.cluster.bootstrap.Bootstrap;
 import dev.pharos.server.cluster.bootstrap.Bootstrap.BootstrapSources;
 import dev.pharos.server.cluster.bootstrap.Bootstrap.MemberRemovedException;
 import dev.pharos.server.cluster.bootstrap.LeaseWait;
-import dev.pharos.server.cluster.bootstrap.OneTimeFounding;
+import dev.pharos.server.cluster.bootstrap.OneTimeBootstrap;
 import dev.pharos.server.cluster.bootstrap.RaftNodeFactory;
 import dev.pharos.server.cluster.bootstrap.RestoreCheck;
 import dev.pharos.server.cluster.leader.AutoCompactionTask;
@@ -91,7 +91,7 @@ import dev.pharos.server.process.GrpcServiceSet;
 import dev.pharos.server.process.GrpcServiceSet.ServiceContext;
 import dev.pharos.server.process.GrpcServiceSet.WaitingCalls;
 import dev.pharos.server.process.InProcessGrpcServer;
-import dev.pharos.server.process.LocalSnapshots;
+import dev.pharos.server.process.LocalSnapshotScheduler;
 import dev.pharos.server.process.MemberHealthAdapter;
 import dev.pharos.server.process.PeerEndpoints;
 import dev.pharos.server.process.PeerMembershipSync;
@@ -232,7 +232,7 @@ public final class KvServer implements AutoCloseable {
         this.diagnostics = resources.register(apis.createDiagnostics(dataDir, tls, observers));
         WebConsole console = resources.register(apis.createConsole(diagnostics, observers));
         MemberHealthAdapter health = createHealth();
-        OneTimeFounding founding = new OneTimeFounding(options, sources);
+        OneTimeBootstrap founding = new OneTimeBootstrap(options, sources);
         founding.awaitReplay(member);
         openPeerEndpoints(diagnostics.withReports(apis.services().peerApi()), health, network);
         joinCluster(restoreCheck, founding, network, peerClient, membership);
@@ -461,7 +461,7 @@ public final class KvServer implements AutoCloseable {
      */
     private void joinCluster(
             RestoreCheck restoreCheck,
-            OneTimeFounding founding,
+            OneTimeBootstrap founding,
             PeerNetwork network,
             PeerClient peerClient,
             PeerReachability peers)
@@ -498,8 +498,8 @@ public final class KvServer implements AutoCloseable {
             ClientApiFactory apis, PeerMembershipSync membership, PeerHashCollector peerHashes) {
         options.storage()
                 .localSnapshots()
-                .ifPresent(snapshots ->
-                        resources.register(LocalSnapshots.start(snapshots, () -> Backup.of(store.backend()), log)));
+                .ifPresent(snapshots -> resources.register(
+                        LocalSnapshotScheduler.start(snapshots, () -> Backup.of(store.backend()), log)));
         resources.register(new ShutdownLeaderTransfer(member, membership, componentOptions, log)::run);
         resources.register(CorruptionCheckScheduler.start(options, member, peerHashes, log));
         ClusterMonitor monitor = diagnostics.monitor();

@@ -101,7 +101,7 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
         }
         ClusterJoin join = new ClusterJoin(cluster, name, sources);
         if (options.bootstrap().file().isPresent()) {
-            return new OneTimeFounding(options, sources).foundOrJoin(join, createFounder(initialMembers, name));
+            return new OneTimeBootstrap(options, sources).foundOrJoin(join, createFounder(initialMembers, name));
         }
         if (options.bootstrap().autoJoin()) {
             Optional<Bootstrap> founder = isNew ? Optional.of(createFounder(initialMembers, name)) : Optional.empty();

@@ -70,7 +70,7 @@ public final class MemberTls implements AutoCloseable {
         TlsFiles effective = files.selfSigned()
                 ? generate(side, files, Stream.concat(listened.stream(), advertised.stream()))
                 : files;
-        // With pharos init, such a certificate was copied to the wrong machine. etcd's users may have their reasons.
+        // With pharos init, a certificate for another host was copied to the wrong machine. etcd accepts one.
         List<String> requiredHosts = options.bootstrap().file().isPresent()
                 ? advertised.stream().map(ServerUrl::host).toList()
                 : List.of();

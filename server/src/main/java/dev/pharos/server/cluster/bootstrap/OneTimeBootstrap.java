@@ -11,8 +11,6 @@ import dev.pharos.wire.internal.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -30,7 +28,7 @@ import java.util.function.Predicate;
  *
  * <p>The file alone is no proof, because an operator may copy it to the machine again. Used by the starting thread.
  */
-public final class OneTimeFounding {
+public final class OneTimeBootstrap {
     private static final long RETRY_MILLIS = 500;
     private static final long REPLAY_POLL_MILLIS = 10;
     private static final int RETRIES_PER_LOG_LINE = 60;
@@ -43,7 +41,7 @@ public final class OneTimeFounding {
     private String waitReason = "";
     private int retries;
 
-    public OneTimeFounding(ServerOptions options, BootstrapSources sources) {
+    public OneTimeBootstrap(ServerOptions options, BootstrapSources sources) {
         this.options = options;
         this.sources = sources;
     }
@@ -125,34 +123,25 @@ public final class OneTimeFounding {
             // The member joins, or was restored from a backup.
             return;
         }
-        Deque<ClusterMember> unheard = new ArrayDeque<>(founder.peers());
-        while (!unheard.isEmpty()) {
-            Optional<String> problem = ask(unheard.element(), founder);
-            if (problem.isEmpty()) {
-                unheard.remove();
-            } else {
-                pause("all members must run to found the cluster, but "
-                        + unheard.element().peerUrls() + " " + problem.get());
+        for (ClusterMember other : founder.peers()) {
+            if (!AutoJoin.awaitsFounder(awaitViewOf(other), founder)) {
+                throw new ServerStartException(
+                        "the cluster has been founded before, and this member has lost its data since; delete "
+                                + options.member().dataDir()
+                                + ", start the member again, and run: pharos cluster replace "
+                                + options.member().name());
             }
         }
     }
 
-    /** Returns why another founder has not confirmed this one yet. */
-    private Optional<String> ask(ClusterMember other, Bootstrap founder) throws InterruptedException {
-        try {
-            RemoteCluster remote =
-                    sources.peerClient().membersToJoin(other.peerUrls()).get();
-            if (AutoJoin.awaitsFounder(remote, founder)) {
-                return Optional.empty();
+    private RemoteCluster awaitViewOf(ClusterMember other) throws InterruptedException {
+        while (true) {
+            try {
+                return sources.peerClient().membersToJoin(other.peerUrls()).get();
+            } catch (ExecutionException unreachable) {
+                pause("all members must run to found the cluster, but " + other.peerUrls() + " does not respond: "
+                        + CompletionCause.of(unreachable).getMessage());
             }
-
-            throw new ServerStartException(
-                    "the cluster has been founded before, and this member has lost its data since; delete "
-                            + options.member().dataDir() + ", start the member again, and run: pharos cluster replace "
-                            + options.member().name());
-        } catch (ExecutionException unreachable) {
-            return Optional.of(
-                    "does not respond: " + CompletionCause.of(unreachable).getMessage());
         }
     }
 

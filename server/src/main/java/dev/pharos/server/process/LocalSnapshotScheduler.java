@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  * Saves snapshots of the store in the format of {@code etcdctl snapshot save}, on a thread of its own. The names of the
  * files decide when the next one is due, so restarts neither postpone a snapshot nor push older ones out.
  */
-public final class LocalSnapshots implements AutoCloseable {
+public final class LocalSnapshotScheduler implements AutoCloseable {
     private static final int KEPT = 4;
     private static final String DRAFT = ".draft";
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(10);
@@ -57,14 +57,14 @@ public final class LocalSnapshots implements AutoCloseable {
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("local-snapshots", true));
 
-    private LocalSnapshots(LocalSnapshotOptions options, Supplier<Backup> store, ServerLog log) {
+    private LocalSnapshotScheduler(LocalSnapshotOptions options, Supplier<Backup> store, ServerLog log) {
         this.options = options;
         this.store = store;
         this.log = log;
     }
 
-    public static LocalSnapshots start(LocalSnapshotOptions options, Supplier<Backup> store, ServerLog log) {
-        LocalSnapshots snapshots = new LocalSnapshots(options, store, log);
+    public static LocalSnapshotScheduler start(LocalSnapshotOptions options, Supplier<Backup> store, ServerLog log) {
+        LocalSnapshotScheduler snapshots = new LocalSnapshotScheduler(options, store, log);
         long longest = Math.max(1000, Math.min(options.interval().toMillis(), CHECK_INTERVAL.toMillis()));
         // Members that have started together should not all load their disks at the same moment.
         long millis = ThreadLocalRandom.current().nextLong(longest / 2, longest);
