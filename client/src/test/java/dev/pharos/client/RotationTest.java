@@ -122,8 +122,7 @@ final class RotationTest {
     }
 
     private void revoke(CertificateAuthority authority, Identity revoked) {
-        authority.writeRevocationList(
-                Stream.of(revoked).map(each -> each.chain().get(0)).toList(), directory.resolve("crl"));
+        authority.writeRevocationList(revoked.chain(), directory.resolve("crl"));
     }
 
     private void install(String name, String... sources) throws IOException {

@@ -79,13 +79,12 @@ final class InitTest {
     }
 
     private void start(String name) throws IOException {
+        Files.writeString(folder.resolve(name + ".log"), "");
+        String command = "exec bin/pharos --config-file %1$s/pharos.yml >>%1$s.log 2>&1".formatted(name);
         running.put(
                 name,
-                new ProcessBuilder(folder + "/bin/pharos", "--config-file", name + "/pharos.yml")
-                        .directory(folder.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve(name + ".log").toFile())
-                        .start());
+                Launcher.start(Path.of("/bin/sh"), folder, Map.of(), "-c", command)
+                        .process());
     }
 
     private void kill(String name) {

@@ -70,7 +70,7 @@ public final class ClusterCommand implements Command {
 
     /** What a command does for a cluster on other machines. */
     private interface RemoteAction {
-        void run(RemoteOperations cluster, List<String> arguments) throws IOException, InterruptedException;
+        void run(RemoteClusterOperations cluster, List<String> arguments) throws IOException, InterruptedException;
     }
 
     private final CommandSyntax syntax;
@@ -156,7 +156,7 @@ public final class ClusterCommand implements Command {
                                 "Adds a member; starts it on this machine, or writes its directory for another one",
                                 ClusterOperations::add,
                                 LEARNER)
-                        .orRemotely(RemoteOperations::add),
+                        .orRemotely(RemoteClusterOperations::add),
                 command(
                         "join",
                         "HOST:PORT [NAME]",
@@ -193,7 +193,7 @@ public final class ClusterCommand implements Command {
                         "renew",
                         "[NAME...]",
                         "Issues new certificates for the named members, or all members",
-                        RemoteOperations::renew));
+                        RemoteClusterOperations::renew));
     }
 
     private static Stream<Command> forRecovery() {
@@ -248,7 +248,7 @@ public final class ClusterCommand implements Command {
         }
         ClusterDirectory directory = new ClusterDirectory(RawProcessArguments.path(setting(command, "dir")));
         if (isRemote(command, directory)) {
-            runRemotely(command, new ProductionDirectory(directory.root()), arguments);
+            runRemotely(command, new ProductionClusterDirectory(directory.root()), arguments);
             return;
         }
         Action action = localAction.orElseThrow(() -> ExitException.badArguments(
@@ -290,7 +290,7 @@ public final class ClusterCommand implements Command {
                 .anyMatch(flag -> command.arguments().isSet(flag.name()))) {
             return true;
         }
-        ProductionDirectory named = new ProductionDirectory(directory.root());
+        ProductionClusterDirectory named = new ProductionClusterDirectory(directory.root());
         Optional<Path> credentials = credentials(command);
         if (remoteAction.isEmpty()
                 || credentials.isEmpty()
@@ -324,7 +324,7 @@ public final class ClusterCommand implements Command {
     }
 
     /** The directory and the credentials each imply the other, so that they never belong to different clusters. */
-    private void runRemotely(RunningCommand command, ProductionDirectory named, List<String> arguments)
+    private void runRemotely(RunningCommand command, ProductionClusterDirectory named, List<String> arguments)
             throws IOException, InterruptedException {
         RemoteAction action = remoteAction.orElseThrow(() -> ExitException.badArguments("pharos cluster "
                 + syntax.path() + " works only for a cluster on this machine; see docs/operate/production.md"));
@@ -336,12 +336,13 @@ public final class ClusterCommand implements Command {
         Optional<Path> credentials = named.exists() && !command.arguments().isSet("credentials")
                 ? Optional.of(named.adminCredentials())
                 : credentials(command);
-        Optional<ProductionDirectory> directory =
-                credentials.isPresent() ? ProductionDirectory.ofAdminCredentials(credentials.get()) : Optional.empty();
+        Optional<ProductionClusterDirectory> directory = credentials.isPresent()
+                ? ProductionClusterDirectory.ofAdminCredentials(credentials.get())
+                : Optional.empty();
         Map<String, String> environment = new HashMap<>(command.processContext().environment());
         credentials.ifPresent(file -> environment.put(CredentialsFile.VARIABLE, ByteText.ofUnicode(file.toString())));
-        try (RemoteOperations cluster =
-                new RemoteOperations(command, directory, ServicesContext.connectionFlags(command, environment))) {
+        try (RemoteClusterOperations cluster = new RemoteClusterOperations(
+                command, directory, ServicesContext.connectionFlags(command, environment))) {
             if (isReadOnly() || directory.isEmpty()) {
                 action.run(cluster, arguments);
             } else {

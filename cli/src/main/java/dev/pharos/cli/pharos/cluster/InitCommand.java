@@ -49,7 +49,7 @@ public final class InitCommand implements Command {
         ParsedArguments arguments = command.arguments();
         boolean isJson = CommonFlags.isJsonOutput(arguments);
         List<MemberAddress> members = members(command);
-        ProductionDirectory directory = new ProductionDirectory(RawProcessArguments.path(arguments
+        ProductionClusterDirectory directory = new ProductionClusterDirectory(RawProcessArguments.path(arguments
                 .optionalString("out")
                 .orElseThrow(() -> ExitException.badArguments("--out is required, as in: --out prod"))));
         if (directory.exists()) {
@@ -85,7 +85,7 @@ public final class InitCommand implements Command {
         Path draft = Files.createTempDirectory(
                 Files.createDirectories(Objects.requireNonNull(out.getParent())), ".pharos-init");
         try {
-            new ProductionDirectory(draft)
+            new ProductionClusterDirectory(draft)
                     .create(members, companyCa(arguments), aliases(arguments), backupUrl(arguments));
             DurableFiles.syncDirectory(draft);
             DurableFiles.rename(draft, out);
@@ -124,7 +124,7 @@ public final class InitCommand implements Command {
                 : Path.of(given).toAbsolutePath().toString());
     }
 
-    private static String instructions(ProductionDirectory directory, List<MemberAddress> members) {
+    private static String instructions(ProductionClusterDirectory directory, List<MemberAddress> members) {
         StringBuilder text = new StringBuilder("Copy each member's directory to its machine, and start all members:\n");
         members.forEach(member -> text.append("  on " + member.host() + ": pharos --config-file "
                 + TerminalText.shellWord(directory.root().resolve(member.name()) + "/pharos.yml") + "\n"));
@@ -139,7 +139,7 @@ public final class InitCommand implements Command {
                 + " secret, and keep a copy: it contains the CA's key and the password of root.\n";
     }
 
-    private static String json(ProductionDirectory directory, List<MemberAddress> members) {
+    private static String json(ProductionClusterDirectory directory, List<MemberAddress> members) {
         JsonObject directories = new JsonObject();
         members.forEach(member -> directories.addProperty(
                 member.name(), directory.root().resolve(member.name()).toString()));

@@ -25,7 +25,7 @@ record MemberAddress(String name, String host, int port) {
         String[] parts = text.split("=", 2);
         try {
             checkArgument(parts.length == 2 && !parts[1].contains("/"), "expected %s, as in m1=10.0.0.1", SYNTAX);
-            checkArgument(ProductionDirectory.isMemberName(parts[0]), "choose another name, such as m1");
+            checkArgument(ProductionClusterDirectory.isMemberName(parts[0]), "choose another name, such as m1");
             HostAndPort address = HostAndPort.fromString(parts[1]).withDefaultPort(DEFAULT_PORT);
             checkArgument(isHost(address.getHost()), "use the IP address or the host name of its machine");
             checkArgument(address.getPort() > 0 && address.getPort() <= MAX_PORT, "the port is out of range");

@@ -22,14 +22,15 @@ import java.util.stream.Collectors;
  * What the commands of {@code pharos cluster} do for a cluster on other machines. They change the membership through
  * the endpoints, and write the files that the operator then copies. An interrupted command can be repeated.
  */
-final class RemoteOperations implements AutoCloseable {
+final class RemoteClusterOperations implements AutoCloseable {
     private final RunningCommand command;
-    private final Optional<ProductionDirectory> directory;
+    private final Optional<ProductionClusterDirectory> directory;
     private final ClusterCalls calls;
     private String contact;
 
     /** @param directory empty for a cluster that {@code pharos init} has not created */
-    RemoteOperations(RunningCommand command, Optional<ProductionDirectory> directory, ConnectionFlags flags) {
+    RemoteClusterOperations(
+            RunningCommand command, Optional<ProductionClusterDirectory> directory, ConnectionFlags flags) {
         this.command = command;
         this.directory = directory;
         this.contact = flags.members().stream().map(ConnectionFlags.Member::url).collect(Collectors.joining(","));
@@ -43,8 +44,8 @@ final class RemoteOperations implements AutoCloseable {
         ClusterOperations.report(command, line);
     }
 
-    private ProductionDirectory requireDirectory() throws IOException {
-        ProductionDirectory present = directory.orElseThrow(() -> ExitException.badArguments(
+    private ProductionClusterDirectory requireDirectory() throws IOException {
+        ProductionClusterDirectory present = directory.orElseThrow(() -> ExitException.badArguments(
                 "this command issues certificates, so --dir must be the directory that pharos init has created"));
         present.requireComplete();
         return present;
@@ -182,7 +183,7 @@ final class RemoteOperations implements AutoCloseable {
         List<Member> members = members();
         Optional<Member> known = findAt(members, address)
                 .filter(member -> member.getName().isEmpty() || member.getName().equals(address.name()));
-        if (known.filter(RemoteOperations::hasStarted).isPresent()) {
+        if (known.filter(RemoteClusterOperations::hasStarted).isPresent()) {
             report(address + " is already a member");
             return;
         }
@@ -258,10 +259,11 @@ final class RemoteOperations implements AutoCloseable {
 
     private void save(MemberAddress address, List<Member> others) throws IOException {
         boolean isNewAddress = !addresses().contains(address);
-        requireDirectory().saveMember(address);
+        ProductionClusterDirectory files = requireDirectory();
+        files.saveMember(address);
         List<String> urls = clientUrls(others);
         urls.add(address.clientUrl());
-        requireDirectory().saveEndpoints(urls);
+        files.saveEndpoints(urls);
         if (isNewAddress) {
             report("Update the credentials files of your applications and of the backup: endpoints="
                     + String.join(",", urls));
@@ -338,9 +340,10 @@ final class RemoteOperations implements AutoCloseable {
     }
 
     private void revoke(String name) throws IOException {
-        requireDirectory().revoke(name);
-        report("The old peer certificates of " + name + " are revoked once you have copied "
-                + requireDirectory().root() + "/NAME/tls to each of the other members.");
+        ProductionClusterDirectory files = requireDirectory();
+        files.revoke(name);
+        report("The old peer certificates of " + name + " are revoked once you have copied " + files.root()
+                + "/NAME/tls to each of the other members.");
     }
 
     void replace(String word) throws IOException, InterruptedException {
@@ -426,14 +429,14 @@ final class RemoteOperations implements AutoCloseable {
             command.printDiagnostic(
                     "warning: the cluster is unavailable; make sure that this directory is the current one");
         }
-        List<MemberAddress> chosen =
-                new ArrayList<>(names.isEmpty() ? requireDirectory().members() : List.of());
+        ProductionClusterDirectory files = requireDirectory();
+        List<MemberAddress> chosen = new ArrayList<>(names.isEmpty() ? files.members() : List.of());
         for (String name : names) {
             chosen.add(requireFiles(name));
         }
         JsonObject expiries = new JsonObject();
         for (MemberAddress member : chosen) {
-            Instant expiry = requireDirectory().issueCertificates(member);
+            Instant expiry = files.issueCertificates(member);
             expiries.addProperty(member.name(), expiry.toString());
             report("Copy " + pathOf(member).resolve("tls") + " to " + member.host()
                     + ". The certificates are valid until " + expiry + ".");

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  *
  * <p>Peers have a CA of their own, so that no other certificate of a company's CA opens the peer port.
  */
-record ProductionDirectory(Path root) {
+record ProductionClusterDirectory(Path root) {
     private static final String CONFIG = "pharos.yml";
     private static final String BOOTSTRAP = "bootstrap";
     private static final String BACKUP = Preset.BACKUP.label();
@@ -60,10 +60,10 @@ record ProductionDirectory(Path root) {
     }
 
     /** Returns the directory that a credentials file belongs to; empty for a copy, and for any other credentials. */
-    static Optional<ProductionDirectory> ofAdminCredentials(Path file) throws IOException {
+    static Optional<ProductionClusterDirectory> ofAdminCredentials(Path file) throws IOException {
         Path real = file.toRealPath();
         return Optional.ofNullable(real.getParent())
-                .map(ProductionDirectory::new)
+                .map(ProductionClusterDirectory::new)
                 .filter(directory ->
                         directory.exists() && directory.adminCredentials().equals(real));
     }
@@ -151,7 +151,7 @@ record ProductionDirectory(Path root) {
     }
 
     private static String resource(String name) throws IOException {
-        return Resources.toString(Resources.getResource(ProductionDirectory.class, name), UTF_8);
+        return Resources.toString(Resources.getResource(ProductionClusterDirectory.class, name), UTF_8);
     }
 
     private static String endpointsOf(List<MemberAddress> members) {
@@ -204,25 +204,25 @@ record ProductionDirectory(Path root) {
                 .collect(Collectors.joining(","));
         for (MemberAddress member : members()) {
             Path file = root.resolve(member.name()).resolve(CONFIG);
-            write(file, withLine(Files.readString(file), "initial-cluster:", " '" + cluster + "'"));
+            write(file, withOption(Files.readString(file), "initial-cluster", cluster));
         }
     }
 
     private void writeMember(MemberAddress member, String model) throws IOException {
-        Map<String, String> options = new HashMap<>();
-        if (!members().contains(member)) {
-            options.put("name", member.name());
-            options.put("listen-client-urls", member.listener().clientUrl());
-            options.put("advertise-client-urls", member.clientUrl());
-            options.put("listen-peer-urls", member.listener().peerUrl());
-            options.put("initial-advertise-peer-urls", member.peerUrl());
-        }
         String config = model;
-        for (Map.Entry<String, String> option : options.entrySet()) {
-            config = withLine(config, option.getKey() + ":", " '" + option.getValue() + "'");
+        if (!members().contains(member)) {
+            config = withOption(config, "name", member.name());
+            config = withOption(config, "listen-client-urls", member.listener().clientUrl());
+            config = withOption(config, "advertise-client-urls", member.clientUrl());
+            config = withOption(config, "listen-peer-urls", member.listener().peerUrl());
+            config = withOption(config, "initial-advertise-peer-urls", member.peerUrl());
         }
         issueCertificates(member);
         write(root.resolve(member.name()).resolve(CONFIG), config);
+    }
+
+    private static String withOption(String config, String name, String value) {
+        return withLine(config, name + ":", " '" + value + "'");
     }
 
     /** Replaces a line together with its indented continuation, or adds it at the top. */
@@ -240,8 +240,9 @@ record ProductionDirectory(Path root) {
                 .distinct()
                 .toList();
         CertificateAuthority clients = authority(CLIENTS);
+        CertificateAuthority peers = authority(PEERS);
         Identity server = clients.issue(member.name(), hosts, ClusterDirectory.MEMBER_VALIDITY);
-        Identity peer = authority(PEERS).issue(member.name(), List.of(member.host()), ClusterDirectory.MEMBER_VALIDITY);
+        Identity peer = peers.issue(member.name(), List.of(member.host()), ClusterDirectory.MEMBER_VALIDITY);
         CertificateAuthority.write(server, tls(member, "server.pem"), tls(member, "server.key"));
         CertificateAuthority.write(peer, tls(member, "peer.pem"), tls(member, "peer.key"));
         write(
@@ -250,7 +251,7 @@ record ProductionDirectory(Path root) {
                 Files.readString(tls(member, "peer.pem")));
         write(tls(member, "peer-ca.pem"), Files.readString(ca(PEERS + ".pem")));
         writeRevocationList(member);
-        return Stream.of(server, clients.identity(), authority(PEERS).identity())
+        return Stream.of(server, clients.identity(), peers.identity())
                 .map(each -> each.chain().get(0).getNotAfter().toInstant())
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
