@@ -161,10 +161,11 @@ final class KvTest extends ClientTestBase {
     @Test
     void a_call_on_an_interrupted_thread_fails_at_once() {
         Thread.currentThread().interrupt();
-        assertThatThrownBy(() -> kv.put("a", "1"))
-                .isInstanceOf(CallFailedException.class)
-                .hasMessageContaining("interrupted");
-        assertThat(Thread.interrupted()).isTrue();
+        assertThatThrownBy(() -> kv.put("interrupted", "1"))
+.isExactlyInstanceOf(CallFailedException.class)
+.hasMessageContaining("interrupted");
+assertThat(Thread.interrupted()).isTrue();
+assertThat(kv.get("interrupted")).isEmpty();
     }
 
     @Test
