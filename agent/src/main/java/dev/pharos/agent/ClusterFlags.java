@@ -1,7 +1,6 @@
 package dev.pharos.agent;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.runtime.process.DynamicOptions;
@@ -21,8 +20,8 @@ final class ClusterFlags {
     @Option(
             names = "--endpoints-auto-sync-interval",
             paramLabel = "TIME",
-            defaultValue = "0s",
-            description = "how often to update the endpoints from the member list; 0s disables this")
+            defaultValue = "30s",
+            description = "0s keeps the agent from following the members to new addresses; other values have no effect")
     Duration syncInterval = Duration.ZERO;
 
     @Option(
@@ -57,13 +56,14 @@ final class ClusterFlags {
     }
 
     private Client connect(String urls, int maxBytes) {
-        ClientBuilder builder = values(common)
+        return values(common)
                 .with("discovery-srv", "")
                 .with("endpoints", urls)
                 .builder()
                 .keepAlive(pingInterval, pingTimeout)
-                .maxResponseBytes(maxBytes);
-        return (syncInterval.isZero() ? builder : builder.autoSyncInterval(syncInterval)).build();
+                .maxResponseBytes(maxBytes)
+                .followMembers(!syncInterval.isZero())
+                .build();
     }
 
     /** Creates a client for forwarded calls, which may carry passwords and tokens even if the agent has no user. */

@@ -3,6 +3,7 @@ package dev.pharos.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import dev.pharos.client.internal.CacheDirectory;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.CallbackThreadPool;
 import dev.pharos.client.internal.CredentialsFile;
@@ -45,7 +46,8 @@ public final class ClientBuilder {
     private KeepAlive keepAlive = KEEP_ALIVE;
     private MessageLimits messageLimits = MessageLimits.defaults();
     private Duration failbackInterval = Duration.ofMinutes(1);
-    private Optional<Duration> autoSyncInterval = Optional.empty();
+    private boolean followsMembers = true;
+    private Optional<Path> cacheDirectory = CacheDirectory.byDefault();
     private boolean isMultiplexing = true;
     private Namespace namespace = Namespace.NONE;
     private Duration callTimeout = Duration.ofSeconds(5);
@@ -186,13 +188,21 @@ public final class ClientBuilder {
     }
 
     /**
-     * Makes the client update its endpoints from the cluster's member list at the given interval. The configured
-     * endpoints remain as a fallback. By default, the endpoints are not updated.
-     *
-     * <p>Use this option if members change while the application runs, or if all members share one DNS name.
+     * Sets whether the client follows the members of its cluster to new addresses, which it does by default. The
+     * configured endpoints remain as a fallback. A client that connects through a load balancer, a port forward or an
+     * agent stays there in either case.
      */
-    public ClientBuilder autoSyncInterval(Duration interval) {
-        autoSyncInterval = Optional.of(requirePositive(interval, "autoSyncInterval"));
+    public ClientBuilder followMembers(boolean isEnabled) {
+        followsMembers = isEnabled;
+        return this;
+    }
+
+    /**
+     * Sets the directory in which the client remembers the members for its next start, or none. The default is
+     * {@code $PHAROS_CACHE_DIR}, or else {@code ~/.pharos/cache}.
+     */
+    public ClientBuilder cacheDirectory(Optional<Path> directory) {
+        cacheDirectory = directory;
         return this;
     }
 
@@ -266,7 +276,7 @@ public final class ClientBuilder {
      */
     public Client build() {
         if (credentialsFile.isEmpty()) {
-            return build(endpoints, tls, login, application);
+            return build(endpoints, tls, login, application, Optional.empty());
         }
         Path path = credentialsFile.get();
         ReloadingFiles<CredentialsFile> file = new ReloadingFiles<>(
@@ -290,17 +300,16 @@ public final class ClientBuilder {
                                 .value("password")
                                 .orElse("")),
                         true));
+        boolean usesEndpoints = endpoints.isEmpty() || endpoints.equals(content.endpoints());
         Client client = build(
                 endpoints.isEmpty() ? content.endpoints() : endpoints,
                 tlsWith(content),
                 login.or(() -> ofFile),
-                application.or(() -> owner));
+                application.or(() -> owner),
+                content.value("cluster").filter(id -> usesEndpoints && login.isEmpty()));
         client.rpc()
                 .channel()
-                .follow(
-                        file,
-                        endpoints.isEmpty() || endpoints.equals(content.endpoints()),
-                        client.dispatcher().serialExecutor());
+                .followCredentials(file, usesEndpoints, client.dispatcher().serialExecutor());
         return client;
     }
 
@@ -316,7 +325,11 @@ public final class ClientBuilder {
     }
 
     private Client build(
-            List<Endpoint> endpoints, Optional<TlsOptions> tls, Optional<Login> login, Optional<String> application) {
+            List<Endpoint> endpoints,
+            Optional<TlsOptions> tls,
+            Optional<Login> login,
+            Optional<String> application,
+            Optional<String> cluster) {
         if (tls.isPresent()
                 && login.isPresent()
                 && endpoints.stream().anyMatch(endpoint -> endpoint.scheme() == Endpoint.Scheme.HTTP)) {
@@ -332,7 +345,6 @@ public final class ClientBuilder {
                 keepAlive,
                 messageLimits,
                 failbackInterval,
-                autoSyncInterval,
                 isMultiplexing);
         ClusterChannel channel =
                 IncompatibleLibraryError.explainLinkageErrors(() -> ClusterChannel.open(options, metrics));
@@ -341,7 +353,10 @@ public final class ClientBuilder {
             throw new IllegalArgumentException("TLS options are set, but no endpoint uses TLS: " + endpoints
                     + "; change http:// to https://, or omit the scheme");
         }
-        Executor executor = callbackExecutor.orElseGet(CallbackThreadPool::create);
-        return new Client(channel, application, namespace, callTimeout, new CallbackDispatcher(executor));
+        CallbackDispatcher dispatcher = new CallbackDispatcher(callbackExecutor.orElseGet(CallbackThreadPool::create));
+        if (followsMembers) {
+            channel.followMembers(cluster, cacheDirectory, dispatcher.serialExecutor());
+        }
+        return new Client(channel, application, namespace, callTimeout, dispatcher);
     }
 }

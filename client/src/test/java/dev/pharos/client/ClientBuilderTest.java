@@ -35,7 +35,7 @@ final class ClientBuilderTest {
         isRejected(() -> Client.builder().callTimeout(Duration.ofSeconds(-1)), "must be positive");
         isRejected(() -> Client.builder().connectTimeout(Duration.ZERO), "must be positive");
         isRejected(() -> Client.builder().failbackInterval(Duration.ZERO), "must be positive");
-        isRejected(() -> Client.builder().autoSyncInterval(Duration.ZERO), "must be positive");
+
         isRejected(() -> Client.builder().keepAlive(Duration.ofSeconds(-1), Duration.ZERO), "must not be negative");
         isRejected(() -> Client.builder().maxRequestBytes(0), "must be positive");
     }

@@ -6,6 +6,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.internal.CacheDirectory;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.channel.ClusterChannel.KeyAccess;
 import dev.pharos.client.model.CallFailedException;
@@ -99,6 +100,9 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
 
     /** Connects as a builder specifies, for example to the server of a test. */
     public static Pharos connect(String application, ClientBuilder connection, PharosOptions options) {
+        if (!options.cacheDirectory().equals(CacheDirectory.byDefault())) {
+            connection.cacheDirectory(options.cacheDirectory());
+        }
         return new Pharos(connection.application(application).build(), true, application, options);
     }
 

@@ -1,7 +1,7 @@
 package dev.pharos.app;
 
+import dev.pharos.client.internal.CacheDirectory;
 import dev.pharos.discovery.DiscoveryOptions;
-import dev.pharos.recipes.internal.config.DiskCache;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public record PharosOptions(Duration sessionTtl, Optional<Path> cacheDirectory, DiscoveryOptions discovery) {
     public static PharosOptions defaults() {
-        return new PharosOptions(Duration.ofSeconds(10), DiskCache.defaultRoot(), DiscoveryOptions.defaults());
+        return new PharosOptions(Duration.ofSeconds(10), CacheDirectory.byDefault(), DiscoveryOptions.defaults());
     }
 
     public PharosOptions withSessionTtl(Duration ttl) {

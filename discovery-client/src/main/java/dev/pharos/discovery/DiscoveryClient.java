@@ -3,6 +3,7 @@ package dev.pharos.discovery;
 import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.CacheDirectory;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.DiscoveryOptions.DrainAcks;
@@ -85,7 +86,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
                 ownsClient,
                 options,
                 client.application()
-                        .flatMap(name -> DiskCache.defaultRoot()
+                        .flatMap(name -> CacheDirectory.byDefault()
                                 .map(root -> DiskCache.pathOf(root, client, name, options.keys()))));
     }
 

@@ -52,9 +52,10 @@ record LinkSource(Client client, Client target, LinkOptions options) {
 
     /** Asks each URL of the source. Those that don't respond prove nothing. */
     void requireOneCluster(ResponseHeader expected) {
-        List<Client> members = client.endpoints().size() < 2
+        List<Endpoint> endpoints = client.rpc().channel().currentEndpoints();
+        List<Client> members = endpoints.size() < 2
                 ? List.of()
-                : client.endpoints().stream().map(client::forEndpoint).toList();
+                : endpoints.stream().map(client::forEndpoint).toList();
         try {
             List<CompletableFuture<Long>> ids = members.stream()
                     .map(member -> header(member, options.prefix())

@@ -27,6 +27,7 @@ record ClientFromFlags(ParsedArguments arguments, Supplier<String> passwordPromp
             throw new ExitException(ExitCode.BAD_CONNECTION, "etcdclient: no available endpoints");
         }
         ClientBuilder builder = Client.builder()
+                .followMembers(false)
                 .keepAlive(nonNegativeDuration("keepalive-time"), nonNegativeDuration("keepalive-timeout"));
         limit("max-request-bytes").ifPresent(builder::maxRequestBytes);
         limit("max-recv-bytes").ifPresent(builder::maxResponseBytes);

@@ -1,7 +1,6 @@
 package dev.pharos.haproxy.command;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.ConnectionFlags;
 import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.runtime.SyncTarget;
@@ -14,7 +13,6 @@ import picocli.CommandLine.Option;
 
 /** The options of all commands. */
 final class CommonOptions {
-    private static final Duration SYNC_MEMBERS = Duration.ofSeconds(30);
 
     @Mixin
     final DynamicOptions connection = connectionOptions();
@@ -37,9 +35,7 @@ final class CommonOptions {
     Duration timeout = Duration.ofSeconds(30);
 
     Client connect() {
-        ClientBuilder builder =
-                ConnectionFlags.of(connection.given(), System.getenv()).builder();
-        return (registry.clusterPort == null ? builder : builder.autoSyncInterval(SYNC_MEMBERS)).build();
+        return ConnectionFlags.of(connection.given(), System.getenv()).builder().build();
     }
 
     TemplateRenderer renderer() {

@@ -78,7 +78,8 @@ public final class ClusterOperations {
                 : member.reads().confirm().thenApply(confirmed -> list());
     }
 
-    private MemberListResponse list() {
+    /** Returns the members as this member knows them. */
+    public MemberListResponse list() {
         return MemberListResponse.newBuilder()
                 .setHeader(header())
                 .addAllMembers(members())

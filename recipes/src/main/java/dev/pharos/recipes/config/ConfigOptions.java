@@ -1,6 +1,6 @@
 package dev.pharos.recipes.config;
 
-import dev.pharos.recipes.internal.config.DiskCache;
+import dev.pharos.client.internal.CacheDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +25,7 @@ public record ConfigOptions(
     }
 
     public static ConfigOptions defaults() {
-        return new ConfigOptions("config/", List.of(), DiskCache.defaultRoot(), Duration.ofSeconds(30), () -> true);
+        return new ConfigOptions("config/", List.of(), CacheDirectory.byDefault(), Duration.ofSeconds(30), () -> true);
     }
 
     public ConfigOptions withPrefix(String newPrefix) {

@@ -43,6 +43,7 @@ import dev.pharos.server.api.grpc.CounterService;
 import dev.pharos.server.api.grpc.KvService;
 import dev.pharos.server.api.grpc.LeaseService;
 import dev.pharos.server.api.grpc.MaintenanceService;
+import dev.pharos.server.api.grpc.MembersService;
 import dev.pharos.server.api.grpc.QueueService;
 import dev.pharos.server.api.grpc.RangeCallHandler;
 import dev.pharos.server.api.grpc.SnapshotStreamer;
@@ -102,6 +103,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     private final LeaseService leaseService;
     private final ConsumerService consumers;
     private final PresenceService presence;
+    private final MembersService members;
 
     private final QuotaEnforcer quota;
     private final WriteGate gate;
@@ -148,6 +150,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 member, gate, reconfigurationMode(options), context.reachability(), leaderForwarder, Clock.systemUTC());
         DowngradeOperations downgrades = new DowngradeOperations(member, gate);
         this.presence = startPresence(kv, context);
+        this.members = MembersService.start(cluster, pools.timer());
         this.peerApi = createPeerApi(member, maintenance, downgrades);
         this.consumers = startConsumers(kv, leases, hub, context);
         Supplier<LocalKvClient> localClient = () -> new InProcessKvClient(
@@ -172,6 +175,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 new QueueService(kv, waiting.claims()).bindService(),
                 consumers.bindService(),
                 presence.bindService(),
+                members.bindService(),
                 new HealthStatusManager().getHealthService().bindService(),
                 ProtoReflectionServiceV1.newInstance().bindService());
     }
@@ -299,6 +303,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     /** Ends the streams that would not end by themselves. New streams end at once, or do no harm. */
     public void endStreams() {
         presence.stop();
+        members.stop();
         hub.endAll(EtcdError.STOPPED);
         turns.stop();
         leaseService.stop();

@@ -9,6 +9,7 @@ import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.services.ServicesContext;
+import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.recovery.archive.BackupArchive;
 import dev.pharos.recovery.archive.BackupArchive.DamagedFileException;
 import dev.pharos.recovery.archive.BackupFile;
@@ -132,7 +133,7 @@ public final class BackupCommands {
                 command.arguments().isTrue("snapshot-now"),
                 age(command, "retention"));
         String location = required(command, "to");
-        try (ServicesContext cluster = ServicesContext.connect(command);
+        try (ServicesContext cluster = ServicesContext.openFollowing(command, DiscoveryKeys.defaults());
                 WorkDirectory work =
                         WorkDirectory.create(command.processContext().environment());
                 BackupArchive archive = source(command, location).openArchive(work);

@@ -93,6 +93,7 @@ final class ClusterCalls implements AutoCloseable {
                                 .with("endpoints", endpoint)
                                 .with("user", user)
                                 .builder()
+                                .followMembers(false)
                                 .connectTimeout(Comparators.max(
                                         timeout,
                                         flags.get().duration("dial-timeout").orElse(timeout)))

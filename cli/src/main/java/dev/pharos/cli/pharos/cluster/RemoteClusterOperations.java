@@ -258,16 +258,11 @@ final class RemoteClusterOperations implements AutoCloseable {
     }
 
     private void save(MemberAddress address, List<Member> others) throws IOException {
-        boolean isNewAddress = !addresses().contains(address);
         ProductionClusterDirectory files = requireDirectory();
         files.saveMember(address);
         List<String> urls = clientUrls(others);
         urls.add(address.clientUrl());
         files.saveEndpoints(urls);
-        if (isNewAddress) {
-            report("Update the credentials files of your applications and of the backup: endpoints="
-                    + String.join(",", urls));
-        }
     }
 
     private Path pathOf(MemberAddress address) {
@@ -411,7 +406,9 @@ final class RemoteClusterOperations implements AutoCloseable {
                                 .addPeerURLs(other.peerUrl())
                                 .build())
                         .toList());
-        report("Wrote " + pathOf(address) + " for " + address + ". No cluster was changed.");
+        report("Wrote " + pathOf(address) + " for " + address
+                + ". No cluster was changed, so clients do not learn this address. Give them"
+                + " the endpoints from admin.credentials.");
     }
 
     private MemberAddress requireFiles(String name) throws IOException {

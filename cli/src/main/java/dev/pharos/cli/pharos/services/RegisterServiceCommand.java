@@ -48,7 +48,8 @@ public final class RegisterServiceCommand implements Command {
         RegistrationRequest registrationRequest =
                 registrationRequest(runningCommand, ByteText.toUnicode(positional.get(0)));
         List<String> command = positional.subList(own, positional.size());
-        try (ServicesContext context = ServicesContext.open(runningCommand);
+        try (ServicesContext context =
+                        ServicesContext.openFollowing(runningCommand, ServicesContext.keysOf(runningCommand));
                 DiscoveryClient discovery = DiscoveryClient.of(
                         context.client(), DiscoveryOptions.defaults().withKeys(context.keys()))) {
             RegistrationReporter reporter = new RegistrationReporter(discovery, registrationRequest, runningCommand);

@@ -59,7 +59,7 @@ public final class ServicesContext implements AutoCloseable {
     private final Duration timeout;
     private final ConnectionFlags flags;
 
-    private ServicesContext(RunningCommand command, DiscoveryKeys keys) {
+    private ServicesContext(RunningCommand command, DiscoveryKeys keys, boolean followsMembers) {
         this.command = command;
         this.isJson = CommonFlags.isJsonOutput(command.arguments());
         this.keys = keys;
@@ -67,7 +67,8 @@ public final class ServicesContext implements AutoCloseable {
                 () -> connectionFlags(command, command.processContext().environment()));
         this.timeout = ExitException.checkingArguments(
                 () -> flags.duration("command-timeout").orElseThrow());
-        this.client = ExitException.checkingArguments(() -> flags.builder().build());
+        this.client = ExitException.checkingArguments(
+                () -> flags.builder().followMembers(followsMembers).build());
     }
 
     /**
@@ -76,15 +77,20 @@ public final class ServicesContext implements AutoCloseable {
      * @throws ExitException if a flag is invalid
      */
     public static ServicesContext open(RunningCommand command) {
-        return new ServicesContext(command, keysOf(command));
+        return new ServicesContext(command, keysOf(command), false);
+    }
+
+    /** Like {@link #open}, for a command that runs until it is stopped, and therefore follows the members. */
+    public static ServicesContext openFollowing(RunningCommand command, DiscoveryKeys keys) {
+        return new ServicesContext(command, keys, true);
     }
 
     /** Like {@link #open}, for a command with only the {@link #CONNECTION_FLAGS}. */
     public static ServicesContext connect(RunningCommand command) {
-        return new ServicesContext(command, DiscoveryKeys.defaults());
+        return new ServicesContext(command, DiscoveryKeys.defaults(), false);
     }
 
-    private static DiscoveryKeys keysOf(RunningCommand command) {
+    static DiscoveryKeys keysOf(RunningCommand command) {
         return ExitException.checkingArguments(
                 () -> new DiscoveryKeys(ByteText.toUnicode(command.arguments().string("folder"))));
     }
@@ -96,7 +102,7 @@ public final class ServicesContext implements AutoCloseable {
         if (site.isEmpty()) {
             return open(command);
         }
-        ServicesContext context = new ServicesContext(command, site.get().copyOf(keysOf(command)));
+        ServicesContext context = new ServicesContext(command, site.get().copyOf(keysOf(command)), false);
         try {
             SiteLink link = SiteLink.read(
                             site.get(),

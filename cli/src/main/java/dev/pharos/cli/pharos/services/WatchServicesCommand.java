@@ -43,7 +43,7 @@ public final class WatchServicesCommand implements Command {
     @Override
     public void run(RunningCommand command) throws InterruptedException {
         List<String> positional = ServicesContext.positional(command, 0, 1);
-        try (ServicesContext context = ServicesContext.open(command)) {
+        try (ServicesContext context = ServicesContext.openFollowing(command, ServicesContext.keysOf(command))) {
             String prefix = positional.isEmpty()
                     ? context.keys().rootPrefix()
                     : ExitException.checkingArguments(() -> context.keys().servicePrefix(positional.get(0)));

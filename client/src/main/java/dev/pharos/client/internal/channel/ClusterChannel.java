@@ -11,7 +11,6 @@ import dev.pharos.client.internal.channel.ConnectionOptions.Login;
 import dev.pharos.client.internal.failover.ActiveEndpoint;
 import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
 import dev.pharos.client.internal.failover.RankedEndpoints;
-import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
@@ -25,11 +24,7 @@ import dev.pharos.wire.internal.tls.ReloadingFiles;
 import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
-import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
-import dev.pharos.wire.proto.etcdserverpb.Member;
-import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
-import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
@@ -44,10 +39,8 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -61,10 +54,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -107,7 +98,6 @@ public final class ClusterChannel implements AutoCloseable {
     private final ActiveEndpoint<GrpcConnection> activeEndpoint;
     private final AuthTokenCache authTokens;
     private final ReadFloor readFloor = new ReadFloor();
-    private final AtomicBoolean isSyncStarted = new AtomicBoolean();
 
     /** The channel that created this one for a single endpoint or another user, and that closes it. */
     private final Optional<ClusterChannel> parent;
@@ -118,6 +108,7 @@ public final class ClusterChannel implements AutoCloseable {
     private final Map<KeyAccess, Long> denied = new LinkedHashMap<>();
 
     private volatile Optional<ReloadingFiles<CredentialsFile>> credentials = Optional.empty();
+    private volatile Optional<MemberTracker> tracker = Optional.empty();
     private volatile boolean closed;
 
     private ClusterChannel(
@@ -133,7 +124,10 @@ public final class ClusterChannel implements AutoCloseable {
         FailoverContext failoverContext =
                 new FailoverContext(eventLoops.next(), System::nanoTime, RANDOM, options.failbackInterval());
         this.activeEndpoint = shared.orElseGet(() -> new ActiveEndpoint<>(
-                new RankedEndpoints<>(options.endpoints(), connectionFactory::create, RANDOM.nextLong()),
+                new RankedEndpoints<>(
+                        options.endpoints(),
+                        endpoint -> connectionFactory.create(endpoint, this::verify),
+                        RANDOM.nextLong()),
                 failoverContext,
                 this::logOutage));
         this.authTokens = new AuthTokenCache(
@@ -179,10 +173,7 @@ public final class ClusterChannel implements AutoCloseable {
      * @throws IllegalArgumentException if it would send credentials without TLS, although this channel never does
      */
     public ClusterChannel forEndpoint(Endpoint endpoint) {
-        if (options.login().isPresent()
-                && !connectionFactory.usesTls(endpoint)
-                && endpoint.path().isEmpty()
-                && options.endpoints().stream().allMatch(connectionFactory::usesTls)) {
+        if (options.login().isPresent() && endpoint.path().isEmpty() && !isSecureEnough(endpoint)) {
             throw new IllegalArgumentException(
                     endpoint + " does not use TLS, so the client will not send it credentials; use an https endpoint");
         }
@@ -204,37 +195,70 @@ public final class ClusterChannel implements AutoCloseable {
     }
 
     /**
+     * Makes the channel follow the members of its cluster. Call it before the first call.
+     *
+     * @param cluster the ID in the credentials file that the endpoints come from
+     * @param files writes to the cache directory, because a slow file system must not delay the renewal of leases
+     */
+    public void followMembers(Optional<String> cluster, Optional<Path> cacheDirectory, Executor files) {
+        MemberTracker created = new MemberTracker(this, options.login(), cacheDirectory, files);
+        tracker = Optional.of(created);
+        // The event loop has had no task yet.
+        created.configure(options.endpoints(), cluster).run();
+    }
+
+    private CompletableFuture<Status> verify(GrpcConnection connection) {
+        return tracker.map(present -> present.verify(connection))
+                .orElseGet(() -> CompletableFuture.completedFuture(Status.OK));
+    }
+
+    /**
      * Checks a credentials file every second, and switches to its new login and, if requested, its new endpoints.
      *
      * @param reader reads the file, because a slow file system must not delay the renewal of leases
      */
-    public void follow(ReloadingFiles<CredentialsFile> file, boolean usesEndpoints, Executor reader) {
+    public void followCredentials(ReloadingFiles<CredentialsFile> file, boolean usesEndpoints, Executor reader) {
         credentials = Optional.of(file);
         checkLater(file, file.latest(), usesEndpoints, reader);
     }
 
     private void checkLater(
             ReloadingFiles<CredentialsFile> file, CredentialsFile applied, boolean usesEndpoints, Executor reader) {
-        Consumer<CredentialsFile> apply = content -> {
-            checkLater(file, content, usesEndpoints, reader);
-            if (!content.equals(applied)) {
-                authTokens.discard();
-                if (usesEndpoints && (usesOnlyTls(content.endpoints()) || !usesOnlyTls(options.endpoints()))) {
-                    activeEndpoint.reconfigure(content.endpoints());
+        Supplier<Runnable> read = () -> {
+            CredentialsFile content = file.refresh();
+            Runnable move = usesEndpoints ? prepareMove(applied, content) : () -> {};
+            return () -> {
+                checkLater(file, content, usesEndpoints, reader);
+                if (!content.equals(applied)) {
+                    authTokens.discard();
+                    move.run();
+                    detach(authenticate());
                 }
-                detach(authenticate());
-            }
+            };
         };
         detach(eventLoop()
                 .schedule(
-                        () -> detach(CompletableFuture.supplyAsync(file::refresh, reader)
-                                .thenAcceptAsync(apply, eventLoop())),
+                        () -> detach(CompletableFuture.supplyAsync(read, reader)
+                                .thenAcceptAsync(Runnable::run, eventLoop())),
                         1,
                         TimeUnit.SECONDS));
     }
 
-    private boolean usesOnlyTls(List<Endpoint> endpoints) {
-        return endpoints.stream().allMatch(connectionFactory::usesTls);
+    /** Returns the task with which the event loop switches to the endpoints of a changed file. */
+    private Runnable prepareMove(CredentialsFile from, CredentialsFile to) {
+        if (Stream.of("endpoints", "cluster")
+                        .allMatch(field -> from.value(field).equals(to.value(field)))
+                || !to.endpoints().stream().allMatch(this::isSecureEnough)) {
+            return () -> {};
+        }
+        return tracker.map(present -> present.configure(to.endpoints(), to.value("cluster")))
+                .orElse(() -> activeEndpoint.update(to.endpoints(), List.of()));
+    }
+
+    /** A client whose configured endpoints all use TLS never moves to an endpoint without it. */
+    boolean isSecureEnough(Endpoint endpoint) {
+        return connectionFactory.usesTls(endpoint)
+                || !options.endpoints().stream().allMatch(connectionFactory::usesTls);
     }
 
     /** Returns why the changed credentials file cannot be used. */
@@ -296,6 +320,13 @@ public final class ClusterChannel implements AutoCloseable {
         return activeEndpoint.members().stream().map(GrpcConnection::endpoint).toList();
     }
 
+    /** Returns the known endpoints without those of former members, whose addresses may have been reused. */
+    public List<Endpoint> currentEndpoints() {
+        return tracker.map(MemberTracker::members)
+                .filter(members -> !members.isEmpty())
+                .orElseGet(this::endpoints);
+    }
+
     /**
      * Returns the user name for logins. Empty with a given token, with only a certificate, and without authentication.
      */
@@ -316,7 +347,6 @@ public final class ClusterChannel implements AutoCloseable {
             if (closed) {
                 call.abort();
             } else {
-                startMemberSync();
                 call.start();
             }
         } catch (RejectedExecutionException closedConcurrently) {
@@ -341,13 +371,12 @@ public final class ClusterChannel implements AutoCloseable {
             LeaderRequirement leaderRequirement,
             Metadata headers) {
         StreamingCall<Q, A> stream = new StreamingCall<>(this, method, listener, leaderRequirement, headers);
-        metrics().add(ClientMeter.STREAMS, 1);
+        stream.count(1);
         try {
             activeEndpoint.track(stream);
             if (closed) {
                 stream.abort();
             } else {
-                startMemberSync();
                 stream.start();
             }
         } catch (RejectedExecutionException closedConcurrently) {
@@ -361,7 +390,6 @@ public final class ClusterChannel implements AutoCloseable {
      */
     public <Q, A> ForwardedCall<Q, A> forward(
             MethodDescriptor<Q, A> method, ForwardedCall.Options options, ClientCall.Listener<A> listener) {
-        startMemberSync();
         ForwardedCall<Q, A> call = new ForwardedCall<>(this, method, options, listener);
         call.start();
         return call;
@@ -479,33 +507,8 @@ public final class ClusterChannel implements AutoCloseable {
         return options.messageLimits().maxSendBytes();
     }
 
-    /** Starts to update the endpoints from the cluster's member list when the client is first used. */
-    private void startMemberSync() {
-        Optional<Duration> interval = options.autoSyncInterval();
-        if (interval.isPresent() && !isSyncStarted.get() && isSyncStarted.compareAndSet(false, true)) {
-            AdvertisedUrlFilter urls = new AdvertisedUrlFilter(options.endpoints(), connectionFactory::usesTls);
-            eventLoop().execute(() -> syncMembers(urls, interval.get().toMillis()));
-        }
-    }
-
-    /** If the request fails or returns no usable endpoint, the known endpoints are kept. */
-    private void syncMembers(AdvertisedUrlFilter urls, long intervalMillis) {
-        MemberListRequest request =
-                MemberListRequest.newBuilder().setLinearizable(true).build();
-        CompletableFuture<MemberListResponse> list =
-                call(RpcRequest.idempotent(ClusterGrpc.getMemberListMethod(), request, options.connectTimeout()));
-        whenDone(
-                list,
-                (response, failure) -> {
-                    List<Endpoint> members = response == null ? List.of() : urls.filter(response.getMembersList());
-                    if (!members.isEmpty()) {
-                        activeEndpoint.updateMembers(members);
-                    }
-                    // The interval varies by 10 %, so that clients that started together spread out.
-                    long delay = intervalMillis - intervalMillis / 10 + RANDOM.nextLong(intervalMillis / 5 + 1);
-                    detach(eventLoop().schedule(() -> syncMembers(urls, intervalMillis), delay, TimeUnit.MILLISECONDS));
-                },
-                eventLoop());
+    boolean isClosed() {
+        return closed;
     }
 
     /** Calls without a timeout would otherwise wait without any sign of the outage. */
@@ -761,65 +764,6 @@ public final class ClusterChannel implements AutoCloseable {
                 case REQUEST_TXN -> keys(operation.getRequestTxn());
                 case REQUEST_NOT_SET -> Stream.empty();
             };
-        }
-    }
-
-    /**
-     * Selects the members' advertised client URLs that this client can reach. Not all are usable: etcd's
-     * default, for example, is a loopback address.
-     */
-    static final class AdvertisedUrlFilter {
-        private final boolean allowsLoopback;
-        private final boolean requiresTls;
-        private final Predicate<Endpoint> usesTls;
-
-        /**
-         * @param given the endpoints that the application configured
-         * @param usesTls whether a connection to an endpoint uses TLS
-         */
-        AdvertisedUrlFilter(List<Endpoint> given, Predicate<Endpoint> usesTls) {
-            this.allowsLoopback = given.stream().anyMatch(AdvertisedUrlFilter::isLoopback);
-            this.requiresTls = given.stream().allMatch(usesTls);
-            this.usesTls = usesTls;
-        }
-
-        /**
-         * Returns the usable endpoints of all started voting members. Leaves out loopback addresses, unless the
-         * application itself configured one, and endpoints without TLS if all configured endpoints use TLS.
-         */
-        List<Endpoint> filter(List<Member> members) {
-            List<Endpoint> usable = new ArrayList<>();
-            for (Member member : members) {
-                if (!member.getIsLearner() && !member.getName().isEmpty()) {
-                    member.getClientURLsList().forEach(url -> add(url, usable));
-                }
-            }
-            return usable;
-        }
-
-        private void add(String url, List<Endpoint> usable) {
-            try {
-                Endpoint endpoint = Endpoint.parse(url);
-                if ((allowsLoopback || !isLoopback(endpoint)) && (!requiresTls || usesTls.test(endpoint))) {
-                    usable.add(endpoint);
-                }
-            } catch (IllegalArgumentException invalidUrl) {
-                // An invalid URL is skipped; the other members can still be used.
-            }
-        }
-
-        private static boolean isLoopback(Endpoint endpoint) {
-            if (endpoint.path().isPresent() || endpoint.host().equals("localhost")) {
-                return true;
-            }
-            try {
-                // For a numeric address this does no DNS lookup.
-                InetAddress address =
-                        ConnectionFactory.isSingleAddress(endpoint) ? InetAddress.getByName(endpoint.host()) : null;
-                return address != null && (address.isLoopbackAddress() || address.isAnyLocalAddress());
-            } catch (UnknownHostException notNumeric) {
-                return false;
-            }
         }
     }
 

@@ -49,7 +49,7 @@ final class ConnectionFactory {
         this.tls = options.tls().map(ReloadingSslContext::new).orElse(null);
     }
 
-    GrpcConnection create(Endpoint endpoint) {
+    GrpcConnection create(Endpoint endpoint, GrpcConnection.Verifier verifier) {
         Duration timeout = options.connectTimeout();
         int timeoutMillis = (int) Math.min(Math.max(1, timeout.toMillis()), Integer.MAX_VALUE);
         NettyChannelBuilder builder = channelBuilder(endpoint)
@@ -80,7 +80,7 @@ final class ConnectionFactory {
         } else {
             builder.negotiationType(NegotiationType.PLAINTEXT);
         }
-        return new GrpcConnection(endpoint, builder.build(), timeout.toNanos());
+        return new GrpcConnection(endpoint, builder.build(), timeout.toNanos(), verifier);
     }
 
     ClientMetrics metrics() {

@@ -14,7 +14,6 @@ import java.util.function.Supplier;
  * @param tls for endpoints without a scheme and with {@code https}; the latter use the defaults if this is empty
  * @param connectTimeout for one connection attempt, a login, and a member's health check
  * @param failbackInterval after which time, varied by up to 50 %, the client tries to return to its preferred member
- * @param autoSyncInterval how often the endpoints are updated from the cluster's member list; empty for never
  * @param isMultiplexing whether the client may use the Pharos extensions of etcd's API
  */
 public record ConnectionOptions(
@@ -25,7 +24,7 @@ public record ConnectionOptions(
         KeepAlive keepAlive,
         MessageLimits messageLimits,
         Duration failbackInterval,
-        Optional<Duration> autoSyncInterval,
+
         boolean isMultiplexing) {
     /**
      * How the client gets its token.
@@ -74,21 +73,12 @@ public record ConnectionOptions(
                 keepAlive,
                 messageLimits,
                 failbackInterval,
-                Optional.empty(),
                 isMultiplexing);
     }
 
     /** Returns the options for another login on the same connections, whose shared streams belong to one token. */
     ConnectionOptions withLogin(Login other) {
         return new ConnectionOptions(
-                endpoints,
-                tls,
-                Optional.of(other),
-                connectTimeout,
-                keepAlive,
-                messageLimits,
-                failbackInterval,
-                Optional.empty(),
-                false);
+                endpoints, tls, Optional.of(other), connectTimeout, keepAlive, messageLimits, failbackInterval, false);
     }
 }

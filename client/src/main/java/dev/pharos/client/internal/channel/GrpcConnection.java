@@ -1,5 +1,7 @@
 package dev.pharos.client.internal.channel;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import dev.pharos.client.internal.channel.ClusterChannel.AuthToken;
@@ -12,13 +14,13 @@ import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
-import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.lang.reflect.Method;
 import java.util.Optional;
@@ -26,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +68,10 @@ final class GrpcConnection implements MemberConnection {
     private final AtomicBoolean lacksExtensions = new AtomicBoolean();
     private final ManagedChannel channel;
     private final long timeoutNanos;
+    private final Verifier verifier;
+
+    /** Whether the current connection may carry calls. Null before the check has begun, and after it has failed. */
+    private final AtomicReference<@Nullable CompletableFuture<Boolean>> verification = new AtomicReference<>();
 
     private volatile Object connectionId = new Object();
     private volatile long connectStartedAt = System.nanoTime();
@@ -87,8 +94,16 @@ final class GrpcConnection implements MemberConnection {
     @GuardedBy("this")
     private int calls;
 
+    /** Decides whether a new connection leads to the right cluster. */
+    @FunctionalInterface
+    interface Verifier {
+        /** Returns OK, or the reason why the connection must not be used. The future never fails. */
+        CompletableFuture<Status> verify(GrpcConnection connection);
+    }
+
     /** @param timeoutNanos for a connection attempt and for a health check */
-    GrpcConnection(Endpoint endpoint, ManagedChannel channel, long timeoutNanos) {
+    GrpcConnection(Endpoint endpoint, ManagedChannel channel, long timeoutNanos, Verifier verifier) {
+        this.verifier = verifier;
         this.endpoint = endpoint;
         this.channel = channel;
         this.timeoutNanos = timeoutNanos;
@@ -139,7 +154,39 @@ final class GrpcConnection implements MemberConnection {
 
     @Override
     public boolean isConnected() {
-        return channel.getState(false) == ConnectivityState.READY;
+        CompletableFuture<Boolean> verdict = verification.get();
+        return verdict != null && verdict.getNow(false) && channel.getState(false) == ConnectivityState.READY;
+    }
+
+    /** Verifies the current connection, unless that has already begun. */
+    private CompletableFuture<Boolean> verify() {
+        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        CompletableFuture<Boolean> earlier = verification.compareAndExchange(null, started);
+        if (earlier != null) {
+            return earlier;
+        }
+        detach(verifier.verify(this).thenAccept(verdict -> {
+            if (verdict.isOk()) {
+                channel.notifyWhenStateChanged(
+                        ConnectivityState.READY, () -> verification.compareAndSet(started, null));
+            } else {
+                isUnresponsive = verdict.getCode() == Status.Code.DEADLINE_EXCEEDED;
+                recordFailure(verdict);
+                verification.compareAndSet(started, null);
+            }
+            started.complete(verdict.isOk() && verification.get() == started);
+        }));
+        return started;
+    }
+
+    /** Requires another verification before the next call. Calls in progress continue. */
+    void forgetVerification() {
+        verification.set(null);
+    }
+
+    /** Sends a request without a token, even if the connection has not been verified. */
+    <Q, A> CompletableFuture<A> probe(MethodDescriptor<Q, A> method, Q request) {
+        return probe(method, request, LeaderRequirement.NOT_REQUIRED, timeoutNanos);
     }
 
     @Override
@@ -191,7 +238,14 @@ final class GrpcConnection implements MemberConnection {
         switch (state) {
             case IDLE -> connectStartedAt = System.nanoTime();
             case CONNECTING, SHUTDOWN -> {}
-            case READY -> connectListener.onConnected();
+            case READY ->
+                detach(verify().thenAccept(isVerified -> {
+                    if (isVerified) {
+                        connectListener.onConnected();
+                    } else {
+                        connectListener.onFailed();
+                    }
+                }));
             case TRANSIENT_FAILURE -> connectListener.onFailed();
         }
         if (state != ConnectivityState.SHUTDOWN) {
@@ -234,9 +288,13 @@ final class GrpcConnection implements MemberConnection {
                 }
             }
             case READY -> {
+                CompletableFuture<Boolean> verdict = verification.get();
+                boolean isVerifying = verdict != null && !verdict.isDone();
                 // A name can stand for several members, and a new connection may reach another one.
-                if (isUnresponsive || !ConnectionFactory.isSingleAddress(endpoint)) {
+                if (!isVerifying && (isUnresponsive || !ConnectionFactory.isSingleAddress(endpoint))) {
                     reconnect();
+                } else {
+                    detach(verify());
                 }
             }
             case IDLE, SHUTDOWN -> {}
@@ -292,19 +350,30 @@ final class GrpcConnection implements MemberConnection {
      * future completes with the status of the call and never fails.
      */
     private CompletableFuture<Status> readHealthKey(long deadlineNanos) {
-        CompletableFuture<Status> result = new CompletableFuture<>();
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(deadlineNanos, TimeUnit.NANOSECONDS);
-        ClientCall<RangeRequest, RangeResponse> call = channel.newCall(KVGrpc.getRangeMethod(), options);
+        return probe(KVGrpc.getRangeMethod(), HEALTH_READ, LeaderRequirement.REQUIRED, deadlineNanos)
+                .handle((response, failure) -> failure == null ? Status.OK : Status.fromThrowable(failure));
+    }
+
+    private <Q, A> CompletableFuture<A> probe(
+            MethodDescriptor<Q, A> method, Q request, LeaderRequirement leader, long deadlineNanos) {
+        CompletableFuture<A> result = new CompletableFuture<>();
+        ClientCall<Q, A> call =
+                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(deadlineNanos, TimeUnit.NANOSECONDS));
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
+                    public void onMessage(A response) {
+                        result.complete(response);
+                    }
+
+                    @Override
                     public void onClose(Status status, Metadata trailers) {
-                        result.complete(status);
+                        result.completeExceptionally((status.isOk() ? Status.UNIMPLEMENTED : status).asException());
                     }
                 },
-                ClusterChannel.headers(ClusterChannel.NO_TOKEN, LeaderRequirement.REQUIRED));
+                ClusterChannel.headers(ClusterChannel.NO_TOKEN, leader));
         call.request(2);
-        call.sendMessage(HEALTH_READ);
+        call.sendMessage(request);
         call.halfClose();
         return result;
     }

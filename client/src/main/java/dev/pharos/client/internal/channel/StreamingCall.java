@@ -125,8 +125,15 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
             activeCall.cancel("the stream was closed", null);
         }
         channel.activeEndpoint().untrack(this);
-        channel.metrics().add(ClientMeter.STREAMS, -1);
+        count(-1);
         listener.onEnd(failure);
+    }
+
+    /** The gauge shows what the application has left open, and the stream of the member list is always open. */
+    void count(int change) {
+        if (!Rpc.WATCH_MEMBERS.is(method)) {
+            channel.metrics().add(ClientMeter.STREAMS, change);
+        }
     }
 
     private void end(Status status) {
@@ -216,7 +223,9 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
     @Override
     public void onActiveEndpointChanged(GrpcConnection active) {
         Object usedId = currentConnectionId();
-        if ((Rpc.WATCH.is(method) || Rpc.ATTEND.is(method)) && usedId != null && usedId != active.connectionId()) {
+        if ((Rpc.WATCH.is(method) || Rpc.WATCH_MEMBERS.is(method) || Rpc.ATTEND.is(method))
+                && usedId != null
+                && usedId != active.connectionId()) {
             end(Status.UNAVAILABLE.withDescription("the active member is now " + active.endpoint()));
         }
     }

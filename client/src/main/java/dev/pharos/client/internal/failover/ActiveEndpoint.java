@@ -301,21 +301,20 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
         return endpoints.members();
     }
 
-    /** Replaces the known members. The configured endpoints remain as a fallback. Calls move at the next failback. */
-    public void updateMembers(List<Endpoint> members) {
-        endpoints.update(members);
+    /** Replaces the endpoints. Calls move at the next failback. Call it on the scheduler. */
+    public void update(List<Endpoint> configured, List<Endpoint> members) {
+        endpoints.update(configured, members);
         M current = lastActive;
         if (current != null && !endpoints.members().contains(current)) {
             markFailed(current);
             lastActive = null;
         }
+        if (search != null) {
+            search.end();
+            search = null;
+            search();
+        }
         scheduleFailback();
-    }
-
-    /** Replaces the configured endpoints. Call it on the scheduler. */
-    public void reconfigure(List<Endpoint> configured) {
-        endpoints.configure(configured);
-        updateMembers(List.of());
     }
 
     /** Closes all connections; calls in progress fail. */

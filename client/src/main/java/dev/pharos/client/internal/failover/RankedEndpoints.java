@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The known members in this client's order of preference. The order comes from rendezvous hashing with a random seed
  * per client: clients spread evenly over the members, and a member that is added or removed doesn't change the order of
- * the others. Configured endpoints are never removed; they come after those from the member list.
+ * the others. Configured endpoints are never removed; they come after those from the member list. A client that
+ * is configured with a single member, such as the one on its own machine, prefers that member.
  *
  * <p>Any thread may read. Changes are made on the scheduler's thread.
  */
@@ -21,13 +22,12 @@ public final class RankedEndpoints<M extends MemberConnection> {
     private final Function<Endpoint, M> connector;
     private final long seed;
     private volatile List<M> members = List.of();
-    private List<Endpoint> configured;
 
     public RankedEndpoints(List<Endpoint> configured, Function<Endpoint, M> connector, long seed) {
-        this.configured = configured;
+
         this.connector = connector;
         this.seed = seed;
-        update(List.of());
+        update(configured, List.of());
     }
 
     /** Returns all members, the preferred one first. */
@@ -35,9 +35,12 @@ public final class RankedEndpoints<M extends MemberConnection> {
         return members;
     }
 
-    /** Replaces the members from the member list. */
-    void update(List<Endpoint> discovered) {
+    /** Replaces the configured endpoints, and the members from the member list. */
+    void update(List<Endpoint> configured, List<Endpoint> discovered) {
         Map<String, Endpoint> byAddress = new LinkedHashMap<>();
+        if (configured.size() == 1 && discovered.containsAll(configured)) {
+            byAddress.put(configured.get(0).address(), configured.get(0));
+        }
         ranked(discovered).forEach(endpoint -> byAddress.putIfAbsent(endpoint.address(), endpoint));
         ranked(configured).forEach(endpoint -> byAddress.putIfAbsent(endpoint.address(), endpoint));
         Map<String, M> existing = new LinkedHashMap<>();
@@ -49,11 +52,6 @@ public final class RankedEndpoints<M extends MemberConnection> {
         });
         members = List.copyOf(updated);
         existing.values().forEach(MemberConnection::shutdown);
-    }
-
-    /** Replaces the configured endpoints, from the next {@link #update} on. */
-    void configure(List<Endpoint> endpoints) {
-        configured = endpoints;
     }
 
     private List<Endpoint> ranked(List<Endpoint> endpoints) {

@@ -9,7 +9,6 @@ import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
-import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
@@ -61,7 +60,7 @@ final class ScriptedMember implements AutoCloseable {
     private final Set<String> tokens = ConcurrentHashMap.newKeySet();
     private final List<String> puts = new CopyOnWriteArrayList<>();
     private final List<String> gets = new CopyOnWriteArrayList<>();
-    private final List<Member> members = new CopyOnWriteArrayList<>();
+
     private volatile Behavior behavior = Behavior.SERVING;
     private volatile boolean requiresToken;
 
@@ -91,10 +90,6 @@ final class ScriptedMember implements AutoCloseable {
     void forgetTokens() {
         requiresToken = true;
         tokens.clear();
-    }
-
-    void addMembers(Member... added) {
-        members.addAll(List.of(added));
     }
 
     String endpoint() {
@@ -215,13 +210,7 @@ final class ScriptedMember implements AutoCloseable {
     private final class ClusterService extends ClusterGrpc.ClusterImplBase {
         @Override
         public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> caller) {
-            answer(
-                    caller,
-                    MemberListResponse.newBuilder().addAllMembers(members).build());
+            answer(caller, MemberListResponse.getDefaultInstance());
         }
-    }
-
-    static Member member(String name, String url) {
-        return Member.newBuilder().setName(name).addClientURLs(url).build();
     }
 }

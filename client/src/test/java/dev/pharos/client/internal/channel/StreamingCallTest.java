@@ -42,7 +42,6 @@ final class StreamingCallTest {
                 new KeepAlive(Duration.ZERO, Duration.ZERO),
                 MessageLimits.defaults(),
                 Duration.ofMinutes(1),
-                Optional.empty(),
                 true);
         return ClusterChannel.open(options, ClientMetrics.NONE);
     }

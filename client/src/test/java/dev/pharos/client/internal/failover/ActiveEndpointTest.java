@@ -242,14 +242,14 @@ final class ActiveEndpointTest {
     @Test
     void members_from_the_member_list_are_preferred_to_configured_endpoints() {
         FakeMember first = await(activeEndpoint.findServing());
-        activeEndpoint.updateMembers(List.of(Endpoint.parse("x:1")));
+        activeEndpoint.update(THREE, List.of(Endpoint.parse("x:1")));
         assertThat(activeEndpoint.findServing()).isCompletedWithValue(first);
         scheduler.advance(Duration.ofMinutes(2));
         FakeMember learned = activeEndpoint.findServing().join();
         assertThat(learned.endpoint().text()).isEqualTo("x:1");
         learned.setState(State.DOWN);
         assertThat(await(activeEndpoint.findServing())).isEqualTo(first);
-        activeEndpoint.updateMembers(List.of(Endpoint.parse("y:1")));
+        activeEndpoint.update(THREE, List.of(Endpoint.parse("y:1")));
         assertThat(learned.isShutdown()).isTrue();
         assertThat(members.values().stream().filter(FakeMember::isShutdown)).containsExactly(learned);
     }
@@ -276,5 +276,14 @@ final class ActiveEndpointTest {
         setAllStates(State.SERVING);
         scheduler.advance(Duration.ofMinutes(3));
         assertThat(outages).isEqualTo(1);
+    }
+
+    @Test
+    void a_search_in_progress_tries_new_endpoints() {
+        members.values().forEach(member -> member.setState(State.DOWN));
+        CompletableFuture<FakeMember> search = activeEndpoint.findServing();
+        scheduler.advance(Duration.ofSeconds(3));
+        activeEndpoint.update(List.of(Endpoint.parse("x:1")), List.of());
+        assertThat(await(search).endpoint().text()).isEqualTo("x:1");
     }
 }

@@ -129,6 +129,8 @@ public enum Rpc {
     ACKNOWLEDGE("pharospb.Consumers/Acknowledge", WRITE, USER),
     IS_WATCHED("pharospb.Consumers/IsWatched", READ, FOOTPRINT),
     ATTEND("pharospb.Instances/Attend", UNLOGGED, USER, LOCAL),
+    IDENTIFY("pharospb.Members/Identify", READ, PUBLIC, LOCAL, ON_LEARNER),
+    WATCH_MEMBERS("pharospb.Members/WatchMembers", READ, USER),
     RENDER("pharospb.Console/Render", READ, USER, WAITS, LOCAL),
     READ_CHANGES("pharospb.Backups/ReadChanges", READ, BACKUP),
 

@@ -1,27 +1,15 @@
 package dev.pharos.recipes.internal.config;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.CacheDirectory;
 import dev.pharos.formats.internal.config.ConfigEntry;
 import dev.pharos.wire.value.Bytes;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 
 /** Decides where an application keeps the copies with which it can start during an outage. */
 public final class DiskCache {
     private DiskCache() {}
-
-    /** An empty value of the variable disables the caches. */
-    public static Optional<Path> defaultRoot() {
-        String given = System.getenv("PHAROS_CACHE_DIR");
-        return given == null
-                ? Optional.of(inHome())
-                : Optional.of(given).filter(text -> !text.isEmpty()).map(Path::of);
-    }
-
-    private static Path inHome() {
-        return Path.of(System.getProperty("user.home"), ".pharos", "cache");
-    }
 
     /**
      * Returns the path of a cache. The home directory serves all clusters, so its names also depend on the cluster.
@@ -34,7 +22,9 @@ public final class DiskCache {
                         application,
                         client.namespace().prefix().toHex(),
                         variant,
-                        root.equals(inHome()) ? client.rpc().channel().clusterName() : "")
+                        root.equals(CacheDirectory.inHome())
+                                ? client.rpc().channel().clusterName()
+                                : "")
                 .toString();
         return root.resolve(application.replaceAll("[^\\w.-]", "_") + "-"
                 + ConfigEntry.hash(Bytes.fromUtf8(identity)).substring(0, 8));

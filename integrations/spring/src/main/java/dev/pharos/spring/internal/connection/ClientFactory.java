@@ -44,8 +44,10 @@ public final class ClientFactory implements AutoCloseable {
      */
     public synchronized Client create(PharosProperties properties, Binder binder, ClientMetrics metrics) {
         try {
-            ClientBuilder builder =
-                    Client.builder().callTimeout(properties.callTimeout()).metrics(metrics);
+            ClientBuilder builder = Client.builder()
+                    .callTimeout(properties.callTimeout())
+                    .metrics(metrics)
+                    .cacheDirectory(properties.cacheDirectory());
             if (properties.embedded().enabled()) {
                 builder.endpoints(List.of(embeddedServer(properties.embedded()).url()));
             } else if (isOffline(properties)) {

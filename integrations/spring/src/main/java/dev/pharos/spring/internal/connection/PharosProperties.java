@@ -2,7 +2,7 @@ package dev.pharos.spring.internal.connection;
 
 import dev.pharos.client.Credentials;
 import dev.pharos.client.TlsOptions;
-import dev.pharos.recipes.internal.config.DiskCache;
+import dev.pharos.client.internal.CacheDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +52,7 @@ public record PharosProperties(
         if (embedded.enabled()) {
             return Optional.empty();
         }
-        return cacheDir == null ? DiskCache.defaultRoot() : Tls.path(cacheDir);
+        return cacheDir == null ? CacheDirectory.byDefault() : Tls.path(cacheDir);
     }
 
     /** Returns the name of the application, unless only the credentials file knows it. */

@@ -1,0 +1,364 @@
+package dev.pharos.client.internal.channel;
+
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.pharos.client.internal.channel.ConnectionOptions.Login;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.ExponentialBackoff;
+import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
+import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
+import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
+import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
+import dev.pharos.wire.proto.pharospb.IdentifyRequest;
+import dev.pharos.wire.proto.pharospb.IdentifyResponse;
+import dev.pharos.wire.proto.pharospb.MembersGrpc;
+import io.grpc.Status;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the members of a cluster to new addresses, and keeps the client away from other clusters.
+ *
+ * <p>The tracker follows the members only if a configured endpoint is the own URL of a member. Any other endpoint is a
+ * load balancer, a port forward or an agent, which the client must not bypass.
+ *
+ * <p>Addresses are reused, so each new connection must identify its cluster before it carries a call. A restore changes
+ * the ID of a cluster, and {@link #verifySuccessor} decides whether the client moves on to another ID.
+ *
+ * <p>Owner: the event loop. Any thread may call {@link #verify} and {@link #members}.
+ */
+final class MemberTracker {
+    private static final System.Logger LOG = System.getLogger(MemberTracker.class.getName());
+
+    /** How often etcd is asked, which does not announce changes, and how long the tracker waits after a rejection. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(30);
+
+    private static final MemberListRequest LIST =
+            MemberListRequest.newBuilder().setLinearizable(true).build();
+
+    private final ClusterChannel channel;
+    private final Optional<Login> login;
+    private final Optional<Path> cacheDirectory;
+    private final Executor fileWriter;
+    private final ExponentialBackoff backoff = new ExponentialBackoff(Duration.ofMillis(100), POLL_INTERVAL);
+
+    private List<Endpoint> configured = List.of();
+    private volatile KnownMembers known = KnownMembers.NONE;
+    private Optional<Path> file = Optional.empty();
+
+    /**
+     * The login comes from a credentials file of one cluster. Its password is random, so no other cluster accepts it.
+     */
+    private boolean hasIssuedLogin;
+
+    /** The listener whose results count. Null until a connection to the configured endpoints has been verified. */
+    private @Nullable MemberListener listener;
+
+    MemberTracker(ClusterChannel channel, Optional<Login> login, Optional<Path> cacheDirectory, Executor fileWriter) {
+        this.channel = channel;
+        this.login = login;
+        this.cacheDirectory = cacheDirectory;
+        this.fileWriter = fileWriter;
+    }
+
+    /**
+     * Reads what an earlier client with the same configuration has learned, on the calling thread.
+     *
+     * @param cluster the ID in the credentials file that the endpoints come from
+     * @return the task that makes the event loop start over with this configuration
+     */
+    Runnable configure(List<Endpoint> endpoints, Optional<String> cluster) {
+        Optional<Path> path = cacheDirectory.map(root -> KnownMembers.fileIn(root, endpoints, cluster));
+        long issuer = cluster.filter(id -> id.matches("\\p{XDigit}{1,16}"))
+                .map(id -> Long.parseUnsignedLong(id, 16))
+                .orElse(0L);
+        KnownMembers remembered = path.flatMap(KnownMembers::load).orElse(new KnownMembers(issuer, List.of()));
+        return () -> {
+            configured = endpoints;
+            file = path;
+            hasIssuedLogin = issuer != 0 && channel.user().isPresent();
+            known = remembered.filter(channel::isSecureEnough);
+            stopListening();
+            channel.activeEndpoint().members().forEach(GrpcConnection::forgetVerification);
+            channel.activeEndpoint().update(configured, known.endpoints());
+        };
+    }
+
+    /** Returns the endpoints of the current members; empty if the client does not follow them. */
+    List<Endpoint> members() {
+        return known.endpoints();
+    }
+
+    /** Returns OK if a new connection may carry calls, and otherwise the reason. The future never fails. */
+    CompletableFuture<Status> verify(GrpcConnection connection) {
+        return completedFuture(connection)
+                .thenComposeAsync(this::verifyCluster, channel.eventLoop())
+                .exceptionally(Status::fromThrowable)
+                .thenApplyAsync(
+                        verdict -> {
+                            if (verdict.isOk() && listener == null) {
+                                listen();
+                            }
+                            return verdict;
+                        },
+                        channel.eventLoop());
+    }
+
+    private CompletableFuture<Status> verifyCluster(GrpcConnection connection) {
+        if (known.clusterId() == 0 || (!hasIssuedLogin && channel.endpoints().size() == 1)) {
+            return completedFuture(Status.OK);
+        }
+        return identify(connection)
+                .thenComposeAsync(
+                        id -> id == known.clusterId() ? completedFuture(Status.OK) : verifySuccessor(connection, id),
+                        channel.eventLoop());
+    }
+
+    /** Returns the ID of the server's cluster, or zero for an etcd member or a proxy that does not reveal it. */
+    private static CompletableFuture<Long> identify(GrpcConnection connection) {
+        return connection
+                .probe(MembersGrpc.getIdentifyMethod(), IdentifyRequest.getDefaultInstance())
+                .thenApply(IdentifyResponse::getClusterId)
+                .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
+                        ? identifyEtcd(connection)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static CompletableFuture<Long> identifyEtcd(GrpcConnection connection) {
+        return connection
+                .probe(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
+                .thenApply(list -> list.getHeader().getClusterId())
+                .exceptionallyCompose(
+                        failure -> switch (Status.fromThrowable(failure).getCode()) {
+                            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> CompletableFuture.failedFuture(failure);
+                            default -> completedFuture(0L);
+                        });
+    }
+
+    /**
+     * Accepts another cluster only in the place of the known one: at the address of a current member, and while no
+     * member of the known cluster responds. It must also accept the issued login, or without one, be at a configured
+     * address.
+     */
+    private CompletableFuture<Status> verifySuccessor(GrpcConnection connection, long id) {
+        Endpoint endpoint = connection.endpoint();
+        KnownMembers before = known;
+        if (!before.endpoints().isEmpty() && !before.contains(endpoint)) {
+            return completedFuture(rejection(id, "its member has left"));
+        }
+        if (!hasIssuedLogin && !configured.contains(endpoint)) {
+            return completedFuture(rejection(id, "this address is not configured"));
+        }
+        return (id == 0 ? completedFuture(false) : respondsElsewhere(connection, before.clusterId()))
+                .thenComposeAsync(
+                        responds -> responds
+                                ? completedFuture(rejection(id, "that cluster is still running"))
+                                : tryIssuedLogin(connection, id),
+                        channel.eventLoop())
+                .thenApplyAsync(
+                        verdict -> {
+                            if (verdict.isOk() && id != 0 && known.equals(before)) {
+                                LOG.log(
+                                        Level.INFO,
+                                        "the cluster {0} at {1} has replaced the cluster {2}",
+                                        Long.toHexString(id),
+                                        endpoint,
+                                        Long.toHexString(before.clusterId()));
+                                adopt(new KnownMembers(id, before.endpoints()), connection);
+                            }
+                            return !verdict.isOk() || id == 0 || id == known.clusterId()
+                                    ? verdict
+                                    : rejection(id, "that cluster is still running");
+                        },
+                        channel.eventLoop());
+    }
+
+    /** Former members do not count, because one that has not learned of its removal may run indefinitely. */
+    private CompletableFuture<Boolean> respondsElsewhere(GrpcConnection except, long clusterId) {
+        return channel.activeEndpoint().members().stream()
+                .filter(other -> other != except && (members().isEmpty() || known.contains(other.endpoint())))
+                .map(other -> identify(other).handle((id, failure) -> failure == null && id == clusterId))
+                .reduce(completedFuture(false), (first, second) -> first.thenCombine(second, Boolean::logicalOr));
+    }
+
+    private CompletableFuture<Status> tryIssuedLogin(GrpcConnection connection, long id) {
+        if (!hasIssuedLogin) {
+            return completedFuture(Status.OK);
+        }
+        Login issued = login.orElseThrow();
+        AuthenticateRequest request = AuthenticateRequest.newBuilder()
+                .setPassword(issued.secrets().get().get(0))
+                .setName(issued.user().get().orElseThrow())
+                .build();
+        return connection
+                .probe(AuthGrpc.getAuthenticateMethod(), request)
+                .handleAsync(
+                        (token, failure) -> failure == null
+                                ? Status.OK
+                                : rejection(
+                                        id,
+                                        "the login from the credentials file failed: "
+                                                + Status.fromThrowable(failure).getDescription()),
+                        channel.eventLoop());
+    }
+
+    private Status rejection(long id, String reason) {
+        return Status.UNAVAILABLE.withDescription(
+                "belongs to " + (id == 0 ? "an unknown cluster" : "the cluster " + Long.toHexString(id))
+                        + " instead of " + Long.toHexString(known.clusterId()) + ", and " + reason
+                        + " - to change clusters, configure the endpoints and credentials of the new one"
+                        + file.filter(path -> !members().isEmpty())
+                                .map(path -> ", delete " + path)
+                                .orElse("") + " and restart the application");
+    }
+
+    /** @param source leads to this cluster. If the cluster is a new one, the other connections have not been checked */
+    private void adopt(KnownMembers members, @Nullable GrpcConnection source) {
+        if (members.clusterId() != known.clusterId()) {
+            channel.activeEndpoint().members().stream()
+                    .filter(other -> other != source)
+                    .forEach(GrpcConnection::forgetVerification);
+        }
+        if (!members.equals(known)) {
+            known = members;
+            channel.activeEndpoint().update(configured, members.endpoints());
+            boolean isRedundant =
+                    members.endpoints().isEmpty() || channel.endpoints().size() == 1;
+            file.ifPresent(path -> fileWriter.execute(() -> store(path, members, isRedundant)));
+        }
+    }
+
+    private static void store(Path path, KnownMembers members, boolean isRedundant) {
+        try {
+            if (isRedundant) {
+                Files.deleteIfExists(path);
+            } else {
+                members.save(path);
+            }
+        } catch (IOException failure) {
+            LOG.log(
+                    Level.WARNING,
+                    "cannot save the addresses of the members, so only the configured endpoints will be known"
+                            + " after a restart; set PHAROS_CACHE_DIR to a writable directory: {0}",
+                    failure);
+        }
+    }
+
+    private void listen() {
+        MemberListener started = new MemberListener();
+        listener = started;
+        started.start();
+    }
+
+    private void stopListening() {
+        if (listener != null) {
+            listener.stop();
+            listener = null;
+        }
+    }
+
+    /** Receives the member list until it is stopped: from a stream, or by polling if the server has no such stream. */
+    private final class MemberListener implements StreamListener<MemberListResponse> {
+        private @Nullable RequestStream<MemberListRequest> stream;
+        private boolean hasList;
+        private boolean isStopped;
+
+        void start() {
+            hasList = false;
+            if (isStopped) {
+                return;
+            }
+            if (!channel.mayUseExtensions()) {
+                poll();
+                return;
+            }
+            RequestStream<MemberListRequest> opened =
+                    channel.open(MembersGrpc.getWatchMembersMethod(), this, LeaderRequirement.REQUIRED);
+            stream = opened;
+            opened.request(Integer.MAX_VALUE);
+            opened.send(LIST);
+            opened.halfClose();
+        }
+
+        void stop() {
+            isStopped = true;
+            if (stream != null) {
+                stream.close();
+            }
+        }
+
+        private void poll() {
+            whenDone(
+                    channel.call(RpcRequest.idempotent(ClusterGrpc.getMemberListMethod(), LIST, POLL_INTERVAL)),
+                    (list, failure) -> {
+                        if (list != null) {
+                            onMessage(list);
+                        }
+                        backoff.skipTo(POLL_INTERVAL);
+                        startLater();
+                    },
+                    channel.eventLoop());
+        }
+
+        @Override
+        public void onMessage(MemberListResponse list) {
+            if (isStopped) {
+                return;
+            }
+            hasList = true;
+            backoff.reset();
+            KnownMembers listed = KnownMembers.of(list, configured).filter(channel::isSecureEnough);
+            if (Stream.concat(configured.stream(), members().stream()).noneMatch(listed::contains)) {
+                // No endpoint is a member's own, even if one was when the members were saved.
+                stop();
+                adopt(
+                        new KnownMembers(hasIssuedLogin ? known.clusterId() : 0, List.of()),
+                        channel.activeEndpoint().active().orElse(null));
+            } else {
+                adopt(listed, channel.activeEndpoint().active().orElse(null));
+            }
+        }
+
+        @Override
+        public void onEnd(Optional<CallFailedException> failure) {
+            if (!channel.isClosed()) {
+                channel.eventLoop().execute(() -> failure.ifPresentOrElse(this::onFailure, this::startLater));
+            }
+        }
+
+        private void onFailure(CallFailedException failure) {
+            if (failure.code() == Status.Code.UNIMPLEMENTED) {
+                poll();
+            } else if (!failure.is(EtcdError.USER_EMPTY) || login.isPresent()) {
+                // A stream that has worked also ends when its token expires, which is no reason to wait.
+                backoff.skipTo(hasList || failure.isTransient() ? Duration.ZERO : POLL_INTERVAL);
+                startLater();
+            }
+        }
+
+        private void startLater() {
+            if (!isStopped && !channel.isClosed()) {
+                detach(channel.eventLoop()
+                        .schedule(
+                                this::start,
+                                backoff.nextMillisWithJitter(ClusterChannel.RANDOM),
+                                TimeUnit.MILLISECONDS));
+            }
+        }
+    }
+}
