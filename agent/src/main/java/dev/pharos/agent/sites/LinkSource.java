@@ -52,10 +52,9 @@ record LinkSource(Client client, Client target, LinkOptions options) {
 
     /** Asks each URL of the source. Those that don't respond prove nothing. */
     void requireOneCluster(ResponseHeader expected) {
-        List<Endpoint> endpoints = client.rpc().channel().currentEndpoints();
-        List<Client> members = endpoints.size() < 2
+        List<Client> members = client.endpoints().size() < 2
                 ? List.of()
-                : endpoints.stream().map(client::forEndpoint).toList();
+                : client.endpoints().stream().map(client::forEndpoint).toList();
         try {
             List<CompletableFuture<Long>> ids = members.stream()
                     .map(member -> header(member, options.prefix())

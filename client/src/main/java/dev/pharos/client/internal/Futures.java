@@ -38,11 +38,13 @@ public final class Futures {
     }
 
     /** Starts a call and waits for its result. On the network thread or an interrupted thread, it starts nothing. */
-public static <A> A await(Supplier<CompletableFuture<A>> call) {
-rejectTransportThread();
-if (Thread.currentThread().isInterrupted()) {
-throw CallFailedException.of(Status.CANCELLED.withDescription("the thread was interrupted before the call"), Outcome.NOT_APPLIED);
-}
+    public static <A> A await(Supplier<CompletableFuture<A>> call) {
+        rejectTransportThread();
+        if (Thread.currentThread().isInterrupted()) {
+            throw CallFailedException.of(
+                    Status.CANCELLED.withDescription("the thread was interrupted before the call"),
+                    Outcome.NOT_APPLIED);
+        }
         return await(call.get());
     }
 

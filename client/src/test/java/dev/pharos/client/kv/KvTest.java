@@ -162,10 +162,10 @@ final class KvTest extends ClientTestBase {
     void a_call_on_an_interrupted_thread_fails_at_once() {
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> kv.put("interrupted", "1"))
-.isExactlyInstanceOf(CallFailedException.class)
-.hasMessageContaining("interrupted");
-assertThat(Thread.interrupted()).isTrue();
-assertThat(kv.get("interrupted")).isEmpty();
+                .isExactlyInstanceOf(CallFailedException.class)
+                .hasMessageContaining("interrupted");
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(kv.get("interrupted")).isEmpty();
     }
 
     @Test

@@ -105,7 +105,8 @@ final class ScanTest extends ClientTestBase {
         }
         boolean hasRangeStream =
                 server.kind() == ServerKind.PHAROS || !EtcdProcess.version().matches("3\\.[0-6]\\b.*");
-        assertThat(calls.size() == 1).isEqualTo(hasRangeStream);
+        assertThat(calls.stream().filter(call -> call.startsWith("KV/")).count() == 1)
+                .isEqualTo(hasRangeStream);
     }
 
     @Test

@@ -176,7 +176,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         List<Claim> inOrder = new ArrayList<>();
         options.cluster().ifPresent(cluster -> {
             // The cluster's service is an option of this process, so its claims have priority over those in settings.
-            services.put(cluster.name(), cluster.members(client.rpc().channel().currentEndpoints()));
+            services.put(cluster.name(), cluster.members(client.rpc().channel().memberEndpoints()));
             inOrder.add(new Claim(cluster.name(), Claim.Kind.PORT, cluster.port()));
         });
         resolver.resolve(services);

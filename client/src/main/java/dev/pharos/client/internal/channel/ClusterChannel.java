@@ -109,6 +109,7 @@ public final class ClusterChannel implements AutoCloseable {
 
     private volatile Optional<ReloadingFiles<CredentialsFile>> credentials = Optional.empty();
     private volatile Optional<MemberTracker> tracker = Optional.empty();
+    private volatile boolean usesIssuedLogin;
     private volatile boolean closed;
 
     private ClusterChannel(
@@ -203,6 +204,7 @@ public final class ClusterChannel implements AutoCloseable {
     public void followMembers(Optional<String> cluster, Optional<Path> cacheDirectory, Executor files) {
         MemberTracker created = new MemberTracker(this, options.login(), cacheDirectory, files);
         tracker = Optional.of(created);
+        usesIssuedLogin = cluster.isPresent();
         // The event loop has had no task yet.
         created.configure(options.endpoints(), cluster).run();
     }
@@ -251,7 +253,8 @@ public final class ClusterChannel implements AutoCloseable {
                 || !to.endpoints().stream().allMatch(this::isSecureEnough)) {
             return () -> {};
         }
-        return tracker.map(present -> present.configure(to.endpoints(), to.value("cluster")))
+        return tracker.map(present ->
+                        present.configure(to.endpoints(), to.value("cluster").filter(id -> usesIssuedLogin)))
                 .orElse(() -> activeEndpoint.update(to.endpoints(), List.of()));
     }
 
@@ -321,7 +324,7 @@ public final class ClusterChannel implements AutoCloseable {
     }
 
     /** Returns the known endpoints without those of former members, whose addresses may have been reused. */
-    public List<Endpoint> currentEndpoints() {
+    public List<Endpoint> memberEndpoints() {
         return tracker.map(MemberTracker::members)
                 .filter(members -> !members.isEmpty())
                 .orElseGet(this::endpoints);

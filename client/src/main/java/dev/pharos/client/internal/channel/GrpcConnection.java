@@ -69,6 +69,7 @@ final class GrpcConnection implements MemberConnection {
     private final ManagedChannel channel;
     private final long timeoutNanos;
     private final Verifier verifier;
+    private final AtomicBoolean isWatchingState = new AtomicBoolean();
 
     /** Whether the current connection may carry calls. Null before the check has begun, and after it has failed. */
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> verification = new AtomicReference<>();
@@ -165,11 +166,14 @@ final class GrpcConnection implements MemberConnection {
         if (earlier != null) {
             return earlier;
         }
+        if (isWatchingState.compareAndSet(false, true)) {
+            channel.notifyWhenStateChanged(ConnectivityState.READY, () -> {
+                isWatchingState.set(false);
+                forgetVerification();
+            });
+        }
         detach(verifier.verify(this).thenAccept(verdict -> {
-            if (verdict.isOk()) {
-                channel.notifyWhenStateChanged(
-                        ConnectivityState.READY, () -> verification.compareAndSet(started, null));
-            } else {
+            if (!verdict.isOk()) {
                 isUnresponsive = verdict.getCode() == Status.Code.DEADLINE_EXCEEDED;
                 recordFailure(verdict);
                 verification.compareAndSet(started, null);

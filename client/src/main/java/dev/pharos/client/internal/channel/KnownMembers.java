@@ -11,8 +11,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +18,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a client has learned about its cluster.
@@ -34,30 +33,34 @@ record KnownMembers(long clusterId, List<Endpoint> endpoints) {
      * Selects the URLs that lead to exactly one voting member. A URL that several members advertise belongs to a load
      * balancer, or is etcd's default. The members without an ID in the list of a proxy are other proxies.
      *
-     * @param configured these keep their spelling; without a loopback address among them, all such addresses are
-     * ignored
+     * <p>Loopback addresses count only if the whole cluster is on this machine. Otherwise, they may be port forwards.
+     *
+     * @param configured these keep their spelling
      */
     static KnownMembers of(MemberListResponse list, List<Endpoint> configured) {
-        Map<String, List<Endpoint>> byAddress = new TreeMap<>();
-        for (Member member : list.getMembersList()) {
-            if (!member.getIsLearner() && member.getID() != 0) {
-                Map<String, Endpoint> own = new HashMap<>();
-                member.getClientURLsList()
-                        .forEach(url -> parse(url).ifPresent(parsed -> own.put(addressOf(parsed), parsed)));
-                own.forEach((address, endpoint) -> byAddress
-                        .computeIfAbsent(address, first -> new ArrayList<>())
-                        .add(endpoint));
-            }
-        }
-        byAddress.values().removeIf(shared -> shared.size() > 1);
-        configured.forEach(given -> byAddress.replace(addressOf(given), List.of(given)));
-        boolean isLocal = configured.stream().anyMatch(KnownMembers::isLoopback);
-        return new KnownMembers(
-                list.getHeader().getClusterId(),
-                byAddress.values().stream()
-                        .flatMap(List::stream)
-                        .filter(endpoint -> isLocal || !isLoopback(endpoint))
-                        .toList());
+        Map<String, Endpoint> byAddress = new TreeMap<>();
+        list.getMembersList().stream()
+                .filter(member -> !member.getIsLearner() && member.getID() != 0)
+                .flatMap(KnownMembers::endpointsOf)
+                .filter(endpoint -> !isShared(endpoint, list))
+                .forEach(endpoint -> byAddress.put(addressOf(endpoint), endpoint));
+        configured.forEach(given -> byAddress.replace(addressOf(given), given));
+        boolean isLocal = configured.stream().anyMatch(KnownMembers::isLoopback)
+                && byAddress.values().stream().allMatch(KnownMembers::isLoopback);
+        return new KnownMembers(list.getHeader().getClusterId(), List.copyOf(byAddress.values()))
+                .filter(endpoint -> isLocal || !isLoopback(endpoint));
+    }
+
+    static boolean isShared(Endpoint endpoint, MemberListResponse list) {
+        return list.getMembersList().stream()
+                        .filter(member ->
+                                endpointsOf(member).map(KnownMembers::addressOf).anyMatch(addressOf(endpoint)::equals))
+                        .count()
+                > 1;
+    }
+
+    private static Stream<Endpoint> endpointsOf(Member member) {
+        return member.getClientURLsList().stream().flatMap(url -> parse(url).stream());
     }
 
     private static Optional<Endpoint> parse(String url) {

@@ -66,7 +66,15 @@ final class MemberTracker {
      */
     private boolean hasIssuedLogin;
 
-    /** The listener whose results count. Null until a connection to the configured endpoints has been verified. */
+    /** The latest list has shown that the client is connected through a load balancer or a proxy. */
+    private boolean isIndirect;
+
+    /** The latest login that another cluster has rejected. Servers throttle clients that repeat it. */
+    private @Nullable RejectedLogin rejectedLogin;
+
+    private record RejectedLogin(long clusterId, AuthenticateRequest request, long nanos, Status verdict) {}
+
+    /** The listener whose results count. If it is null, the next connection starts one. */
     private @Nullable MemberListener listener;
 
     MemberTracker(ClusterChannel channel, Optional<Login> login, Optional<Path> cacheDirectory, Executor fileWriter) {
@@ -91,6 +99,7 @@ final class MemberTracker {
         return () -> {
             configured = endpoints;
             file = path;
+            isIndirect = false;
             hasIssuedLogin = issuer != 0 && channel.user().isPresent();
             known = remembered.filter(channel::isSecureEnough);
             stopListening();
@@ -123,7 +132,13 @@ final class MemberTracker {
         if (known.clusterId() == 0 || (!hasIssuedLogin && channel.endpoints().size() == 1)) {
             return completedFuture(Status.OK);
         }
+        // During an outage, an agent cannot ask its cluster, but it still serves cached keys.
         return identify(connection)
+                .exceptionallyComposeAsync(
+                        failure -> isIndirect
+                                ? completedFuture(known.clusterId())
+                                : CompletableFuture.failedFuture(failure),
+                        channel.eventLoop())
                 .thenComposeAsync(
                         id -> id == known.clusterId() ? completedFuture(Status.OK) : verifySuccessor(connection, id),
                         channel.eventLoop());
@@ -151,14 +166,13 @@ final class MemberTracker {
     }
 
     /**
-     * Accepts another cluster only in the place of the known one: at the address of a current member, and while no
-     * member of the known cluster responds. It must also accept the issued login, or without one, be at a configured
-     * address.
+     * Accepts another cluster only while no member of the known one responds. It must also accept the issued login, or
+     * without one, be at the configured address of a current member.
      */
     private CompletableFuture<Status> verifySuccessor(GrpcConnection connection, long id) {
         Endpoint endpoint = connection.endpoint();
         KnownMembers before = known;
-        if (!before.endpoints().isEmpty() && !before.contains(endpoint)) {
+        if (!hasIssuedLogin && !before.endpoints().isEmpty() && !before.contains(endpoint)) {
             return completedFuture(rejection(id, "its member has left"));
         }
         if (!hasIssuedLogin && !configured.contains(endpoint)) {
@@ -205,15 +219,25 @@ final class MemberTracker {
                 .setPassword(issued.secrets().get().get(0))
                 .setName(issued.user().get().orElseThrow())
                 .build();
+        RejectedLogin last = rejectedLogin;
+        if (last != null
+                && last.clusterId() == id
+                && last.request().equals(request)
+                && System.nanoTime() - last.nanos() < POLL_INTERVAL.toNanos()) {
+            return completedFuture(last.verdict());
+        }
         return connection
                 .probe(AuthGrpc.getAuthenticateMethod(), request)
-                .handleAsync(
-                        (token, failure) -> failure == null
-                                ? Status.OK
-                                : rejection(
-                                        id,
-                                        "the login from the credentials file failed: "
-                                                + Status.fromThrowable(failure).getDescription()),
+                .thenApply(token -> Status.OK)
+                .exceptionallyAsync(
+                        failure -> {
+                            String error = Status.fromThrowable(failure).getDescription();
+                            Status verdict = rejection(id, "the login from the credentials file failed: " + error);
+                            if (EtcdError.AUTH_FAILED.message().equals(error)) {
+                                rejectedLogin = new RejectedLogin(id, request, System.nanoTime(), verdict);
+                            }
+                            return verdict;
+                        },
                         channel.eventLoop());
     }
 
@@ -234,7 +258,7 @@ final class MemberTracker {
                     .filter(other -> other != source)
                     .forEach(GrpcConnection::forgetVerification);
         }
-        if (!members.equals(known)) {
+        if (!members.equals(known) && !channel.isClosed()) {
             known = members;
             channel.activeEndpoint().update(configured, members.endpoints());
             boolean isRedundant =
@@ -323,14 +347,17 @@ final class MemberTracker {
             hasList = true;
             backoff.reset();
             KnownMembers listed = KnownMembers.of(list, configured).filter(channel::isSecureEnough);
-            if (Stream.concat(configured.stream(), members().stream()).noneMatch(listed::contains)) {
-                // No endpoint is a member's own, even if one was when the members were saved.
-                stop();
-                adopt(
-                        new KnownMembers(hasIssuedLogin ? known.clusterId() : 0, List.of()),
-                        channel.activeEndpoint().active().orElse(null));
-            } else {
-                adopt(listed, channel.activeEndpoint().active().orElse(null));
+            GrpcConnection source = channel.activeEndpoint().active().orElse(null);
+            isIndirect = Stream.concat(configured.stream(), members().stream()).noneMatch(listed::contains)
+                    || configured.stream().allMatch(endpoint -> KnownMembers.isShared(endpoint, list));
+            if (!isIndirect) {
+                adopt(listed, source);
+                return;
+            }
+            stopListening();
+            // The saved members must not bypass what is now a proxy. But a member's name may lead to its successor.
+            if (source == null || configured.contains(source.endpoint()) || listed.contains(source.endpoint())) {
+                adopt(new KnownMembers(hasIssuedLogin ? known.clusterId() : 0, List.of()), source);
             }
         }
 

@@ -46,6 +46,8 @@ final class KnownMembersTest {
             assertThat(usable("http://127.0.0.1:2", member(local))).containsExactly(local);
         }
         assertThat(usable("localhost:1", member("http://127.0.0.1:1"))).containsExactly("localhost:1");
+        assertThat(usable("localhost:1", member("http://127.0.0.1:1", "http://a:1")))
+                .containsExactly("http://a:1");
     }
 
     @Test

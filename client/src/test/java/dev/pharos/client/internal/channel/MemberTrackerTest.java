@@ -14,6 +14,7 @@ import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.testservers.TestApplications;
+import dev.pharos.wire.internal.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -175,6 +176,20 @@ final class MemberTrackerTest {
             Await.until(() -> client.endpoints().size() > 1);
             etcd.signal(0, "KILL");
             assertThat(client.kv().get("kept")).isPresent();
+        }
+    }
+
+    @Test
+    void a_running_client_moves_with_its_credentials_file() throws Exception {
+        try (LocalCluster first = startTwo();
+                LocalCluster second = LocalCluster.start(directory.resolve("second"))) {
+            Path file = Files.writeString(directory.resolve("credentials"), "endpoints=" + first.clientUrl());
+            try (Client client = builder().credentialsFile(file).build()) {
+                client.kv().put("first", "1");
+                awaitSaved(first.clientUrl(), first.member(1).clientUrl());
+                DurableFiles.replace(file, "endpoints=" + second.clientUrl());
+                Await.until(() -> client.kv().get("first").isEmpty());
+            }
         }
     }
 }
