@@ -31,6 +31,13 @@ final class CompatibilityFlags {
     Path defaultTokenFile;
 
     @Option(
+            names = "--state-key-file",
+            paramLabel = "FILE",
+            description = "key that encrypts the tokens of saved Consul registrations (default: DATA-DIR/state.key)")
+    @Nullable
+    Path stateKeyFile;
+
+    @Option(
             names = "--allow-check-hosts",
             paramLabel = "HOST[:PORT]",
             split = ",",

@@ -148,7 +148,14 @@ final class NodeAgent {
         Optional<LocalServices> registered = options.compatibility.consulAddress.equals("off")
                 ? Optional.empty()
                 : Optional.of(own(new LocalServices(
-                        new LocalServices.Location(nodeName(), host, sites.name(), zone(), savedDir()),
+                        new LocalServices.Location(
+                                nodeName(),
+                                host,
+                                sites.name(),
+                                zone(),
+                                savedDir(),
+                                Objects.requireNonNullElse(
+                                        options.compatibility.stateKeyFile, options.dataDir.resolve("state.key"))),
                         options.compatibility.checkPolicy(),
                         new LocalServices.Clients(discovery, callers, keys),
                         failing,

@@ -156,6 +156,12 @@ final class RegistrationOwnersTest {
                         "{'Name':'post','ServiceID':'kept','HTTP':'http://127.0.0.8:1','Method':'POST',"
                                 + "'Interval':'1s'}");
         running.close();
+        try (Stream<Path> files =
+                Files.find(folder, 4, (file, attributes) -> file.toString().endsWith(".json"))) {
+            assertThat(files)
+                    .isNotEmpty()
+                    .allSatisfy(file -> assertThat(file).content().doesNotContain("secret"));
+        }
         running = TestAgent.in(folder)
                 .start(
                         cluster.endpoint(),

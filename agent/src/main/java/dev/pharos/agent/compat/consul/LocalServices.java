@@ -96,8 +96,9 @@ public final class LocalServices implements AutoCloseable {
      *
      * @param zone the default zone of services
      * @param directory holds the saved registrations
+     * @param keyFile encrypts their tokens
      */
-    public record Location(String node, String address, String site, String zone, Path directory) {}
+    public record Location(String node, String address, String site, String zone, Path directory, Path keyFile) {}
 
     /**
      * The agent's connections to the cluster.
@@ -195,6 +196,7 @@ public final class LocalServices implements AutoCloseable {
     private final Node node;
     private final Location location;
     private final CheckPolicy policy;
+    private final TokenCipher cipher;
     private final DiscoveryKeys keys;
     private final PublishedInstances published;
     private final ScheduledThreadPoolExecutor thread =
@@ -221,6 +223,7 @@ public final class LocalServices implements AutoCloseable {
         this.node = new Node(location.node(), location.address(), location.site());
         this.location = location;
         this.policy = policy;
+        this.cipher = new TokenCipher(location.keyFile());
         this.keys = clients.keys();
         this.published = new PublishedInstances(clients, failing, background, thread);
         thread.setRemoveOnCancelPolicy(true);
@@ -245,7 +248,7 @@ public final class LocalServices implements AutoCloseable {
                     .map(CheckDefinition::fromStored)
                     .forEach(check -> checks.put(check.state().id(), check));
             ConsulService service = fields.has("Service") ? ConsulService.parse(fields.object("Service")) : null;
-            Entry entry = new Entry(service, checks, fields.text("Token"));
+            Entry entry = new Entry(service, checks, cipher.decrypt(fields.text("Token")));
             Files.move(file, fileOf(entry.key()), StandardCopyOption.ATOMIC_MOVE);
             return Optional.of(entry);
         } catch (IOException | RuntimeException unreadable) {
@@ -450,7 +453,7 @@ public final class LocalServices implements AutoCloseable {
 
     private void save(Entry entry) throws IOException {
         JsonObject json = toJson(entry);
-        json.addProperty("Token", entry.token());
+        json.addProperty("Token", cipher.encrypt(entry.token()));
         DurableFiles.replacePrivate(
                 fileOf(entry.key()), out -> out.write(json.toString().getBytes(StandardCharsets.UTF_8)));
     }
