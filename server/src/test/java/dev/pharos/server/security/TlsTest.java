@@ -25,6 +25,7 @@ import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -41,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -443,5 +445,27 @@ class TlsTest {
             assertThat(portsServingContext(client)).containsExactly(Port.METRICS, Port.PEER);
         }
         Await.until("the place is free again", () -> portsServingContext(client).contains(Port.GRPC));
+    }
+
+    @Test
+    @Tag("long")
+    void a_member_backs_off_from_a_peer_that_rejects_its_handshakes() throws Exception {
+        cluster = LocalCluster.start(folder.resolve("data"), 2, pki.flags());
+        cluster.member(1).stop();
+        byte[] handshakeFailure = {21, 3, 3, 0, 2, 2, 40};
+        try (ServerSocket peer = new ServerSocket(
+                URI.create(cluster.member(1).peerUrl()).getPort(), 50, InetAddress.getLoopbackAddress())) {
+            int handshakes = 0;
+            // A slow machine only lowers the count. Without a backoff, there are more than 20 per second.
+            for (long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(4);
+                    System.nanoTime() - end < 0;
+                    handshakes++) {
+                try (Socket connection = peer.accept()) {
+                    connection.getOutputStream().write(handshakeFailure);
+                    awaitClosed(connection);
+                }
+            }
+            assertThat(handshakes).isLessThan(55);
+        }
     }
 }

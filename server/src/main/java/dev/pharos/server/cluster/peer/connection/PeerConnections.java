@@ -68,6 +68,7 @@ public final class PeerConnections {
             new EnumMap<>(StreamType.class);
     private volatile boolean closed;
     private volatile boolean lacksV2;
+    private volatile boolean isHandshakeRejected;
 
     @GuardedBy("this")
     private OptionalLong activeSince = OptionalLong.empty();
@@ -130,6 +131,11 @@ public final class PeerConnections {
 
     public void setLacksV2(boolean isLacking) {
         lacksV2 = isLacking;
+    }
+
+    /** While handshakes are rejected, no message opens a connection of its own. */
+    void setHandshakeRejected(boolean isRejected) {
+        isHandshakeRejected = isRejected;
     }
 
     public synchronized void markActive() {
@@ -283,7 +289,7 @@ public final class PeerConnections {
 
         /** Queues a message; returns false if the queue is full. */
         boolean post(RaftMessage message) {
-            if (closed) {
+            if (closed || isHandshakeRejected) {
                 return false;
             }
             if (pending.incrementAndGet() > MAX_QUEUED + MAX_OPEN_REQUESTS) {

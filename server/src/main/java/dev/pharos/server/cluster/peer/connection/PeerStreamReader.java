@@ -6,6 +6,7 @@ import dev.pharos.raft.codec.MalformedRecordException;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.server.network.limits.ReceiveAccount;
+import dev.pharos.wire.internal.ExponentialBackoff;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -20,6 +21,8 @@ import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.handler.timeout.ReadTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +50,10 @@ final class PeerStreamReader {
     private final StreamType type;
     private final PeerConnections peer;
     private final EventLoop loop;
+    /** A TLS handshake costs both members processor time, and a rejection lasts until an operator replaces files. */
+    private final ExponentialBackoff rejections = new ExponentialBackoff(REDIAL_PAUSE, Duration.ofSeconds(5));
+
+    private boolean isRejected;
     private @Nullable Channel channel;
     private boolean closed;
 
@@ -90,9 +97,18 @@ final class PeerStreamReader {
                 .connect(url, loop, context.options().readTimeout(), incoming)
                 .addListener(connected -> {
                     if (!connected.isSuccess()) {
+                        setRejected(false);
                         connectFailed(url, PeerResponse.reasonOf(connected.cause()));
                     }
                 });
+    }
+
+    private void setRejected(boolean rejected) {
+        isRejected = rejected;
+        peer.setHandshakeRejected(rejected);
+        if (!rejected) {
+            rejections.reset();
+        }
     }
 
     private void connectFailed(PeerUrl url, String reason) {
@@ -115,7 +131,7 @@ final class PeerStreamReader {
 
     private void reportFailed(String reason) {
         peer.markFailed("cannot open the " + type.pathName() + " stream: " + reason);
-        reconnect(REDIAL_PAUSE);
+        reconnect(isRejected ? rejections.nextDelay() : REDIAL_PAUSE);
     }
 
     private void reconnect(Duration pause) {
@@ -135,6 +151,9 @@ final class PeerStreamReader {
         private @Nullable String error;
         private @Nullable ReceiveAccount memory;
         private int status;
+
+        /** The handshake has failed, or has succeeded and the member then closed the connection. */
+        private boolean mayBeRejected;
 
         PeerStreamConnection(PeerUrl url) {
             this.url = url;
@@ -162,6 +181,11 @@ final class PeerStreamReader {
         }
 
         @Override
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+            mayBeRejected |= event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess();
+        }
+
+        @Override
         protected void channelRead0(ChannelHandlerContext ctx, HttpObject part) {
             if (part.decoderResult().isFailure()) {
                 exceptionCaught(ctx, part.decoderResult().cause());
@@ -169,6 +193,7 @@ final class PeerStreamReader {
             }
             if (part instanceof HttpResponse response) {
                 status = response.status().code();
+                setRejected(false);
                 if (status == 200) {
                     wasOpen = true;
                     peer.markActive();
@@ -208,7 +233,10 @@ final class PeerStreamReader {
             if (cause instanceof MalformedRecordException) {
                 context.listener().receiveFailed(Long.toHexString(member), error);
             } else if (status == 0 && cause.getCause() instanceof SSLException rejection) {
+                mayBeRejected = true;
                 context.listener().handshakeFailed(member, url, PeerResponse.reasonOf(rejection));
+            } else if (cause instanceof ReadTimeoutException) {
+                mayBeRejected = false;
             }
             detach(ctx.close());
         }
@@ -219,6 +247,7 @@ final class PeerStreamReader {
                 memory.setHeldBytes(0);
             }
             if (status == 0) {
+                setRejected(mayBeRejected);
                 connectFailed(url, error == null ? "the connection was closed before a response arrived" : error);
             } else if (status != 200) {
                 String text = rejectionText.toString().strip();
