@@ -100,6 +100,18 @@ public final class MemberWrites implements LeaseProposals {
     }
 
     /**
+     * Announces that a valid token is revoked. etcd has no such entry, so it travels in the unused password field of a
+     * login, whose own token no client learns.
+     */
+    public CompletableFuture<?> announceLogout(String user, String letters, String token) {
+        return proposer.propose(command()
+                .setAuthenticate(InternalAuthenticateRequest.newBuilder()
+                        .setName(user)
+                        .setSimpleToken(letters)
+                        .setPassword(token)));
+    }
+
+    /**
      * Creates the first users and roles of a cluster, or enables authentication. The change has no user, so all members
      * reject it once authentication is enabled, however late it arrives.
      */

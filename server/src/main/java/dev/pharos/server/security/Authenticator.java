@@ -2,6 +2,7 @@ package dev.pharos.server.security;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.apply.AppliedResult;
+import dev.pharos.kvstore.auth.AuthInfo;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.PasswordHashes;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -35,6 +36,8 @@ import java.net.SocketAddress;
 import java.time.Clock;
 import java.util.Base64;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
@@ -147,6 +150,16 @@ public final class Authenticator implements AutoCloseable {
                         .build());
     }
 
+    /** Revokes a token on this member at once, and on the other members through the log. Ignores an invalid token. */
+    public CompletionStage<?> logOut(String token) {
+        Optional<AuthInfo> owner = tokens.verify(token, member.auth());
+        if (owner.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        tokens.revoke(token);
+        return member.ownWrites().announceLogout(owner.get().user(), SimpleTokenProvider.randomLetters(), token);
+    }
+
     private Account reserveLogin(String name, String address) {
         Account memory = loginMemory.open(new Tenant(Tenant.Kind.ADDRESS, address));
         if (!memory.tryCharge(LOGIN_OVERHEAD_BYTES + 2L * name.length())) {
@@ -249,6 +262,10 @@ public final class Authenticator implements AutoCloseable {
     public void onApplied(InternalRaftRequest request, AppliedResult result) {
         if (!result.isRejected()) {
             tokens.onApplied(request, result);
+        }
+        if (request.hasAuthenticate()
+                && !request.getAuthenticate().getPassword().isEmpty()) {
+            tokens.revoke(request.getAuthenticate().getPassword());
         }
     }
 

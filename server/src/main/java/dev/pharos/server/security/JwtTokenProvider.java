@@ -23,8 +23,10 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +56,9 @@ final class JwtTokenProvider implements TokenProvider {
     private final Duration ttl;
     private final Clock clock;
 
+    /** By their claims, because a token has several valid spellings. A user gets at most one token per second. */
+    private final Set<Claims> revoked = ConcurrentHashMap.newKeySet();
+
     /** Its queue is bounded by the number of open calls. */
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("jwt", true));
@@ -73,6 +78,7 @@ final class JwtTokenProvider implements TokenProvider {
                         .with("error", reason)
                         .write());
         repeat(thread, keyRing::refresh, 1, 1, TimeUnit.SECONDS);
+        repeat(thread, () -> revoked.removeIf(this::hasExpired), 1, 1, TimeUnit.MINUTES);
     }
 
     private static <K, V> Cache<K, V> newCache() {
@@ -89,6 +95,11 @@ final class JwtTokenProvider implements TokenProvider {
                 new AuthInfo(user, state.revision()),
                 clock.instant().plus(ttl).getEpochSecond(),
                 OptionalLong.of(credentialOf(user, state)));
+        if (revoked.contains(claims)) {
+            return CompletableFuture.supplyAsync(
+                            () -> issue(user, state), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, thread))
+                    .thenCompose(later -> later);
+        }
         return CompletableFuture.supplyAsync(
                 () -> {
                     KeyRing current = keyRing.refresh();
@@ -128,12 +139,21 @@ final class JwtTokenProvider implements TokenProvider {
             claims = parse(token, current.keys());
             claims.ifPresent(valid -> current.verified().put(token, valid));
         }
-        return claims.filter(valid -> clock.instant().getEpochSecond() < valid.expirySeconds())
+        return claims.filter(valid -> !hasExpired(valid) && !revoked.contains(valid))
                 .filter(valid -> valid.credential().isEmpty()
                         || valid.owner().revision() == state.revision()
                         || valid.credential().getAsLong()
                                 == credentialOf(valid.owner().user(), state))
                 .map(Claims::owner);
+    }
+
+    private boolean hasExpired(Claims claims) {
+        return clock.instant().getEpochSecond() >= claims.expirySeconds();
+    }
+
+    @Override
+    public void revoke(String token) {
+        parse(token, keyRing.latest().keys()).ifPresent(revoked::add);
     }
 
     private Optional<Claims> parse(String token, JwtKeys keys) {

@@ -12,6 +12,7 @@ import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -24,12 +25,12 @@ final class SimpleTokenProvider implements TokenProvider {
     private static final int RANDOM_LETTERS = 16;
 
     private static final int TOKEN_BYTES = 256;
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     /** A token becomes invalid when the user's password changes, even if the change arrives in a snapshot. */
     private record Owner(String user, ByteString passwordHash) {}
 
     private final MemberContext member;
-    private final SecureRandom random = new SecureRandom();
 
     private final Cache<String, Owner> owners;
 
@@ -45,11 +46,15 @@ final class SimpleTokenProvider implements TokenProvider {
 
     @Override
     public CompletionStage<String> issue(String user, AuthState state) {
-        StringBuilder letters = new StringBuilder();
-        random.ints(RANDOM_LETTERS, 0, LETTERS.length()).forEach(at -> letters.append(LETTERS.charAt(at)));
         return member.ownWrites()
-                .announceToken(user, letters.toString())
+                .announceToken(user, randomLetters())
                 .thenApply(token -> hasMembersOf34() ? token : withPreviousIndex(token));
+    }
+
+    static String randomLetters() {
+        StringBuilder letters = new StringBuilder();
+        RANDOM.ints(RANDOM_LETTERS, 0, LETTERS.length()).forEach(at -> letters.append(LETTERS.charAt(at)));
+        return letters.toString();
     }
 
     private boolean hasMembersOf34() {
@@ -58,8 +63,12 @@ final class SimpleTokenProvider implements TokenProvider {
 
     /** In etcd 3.4 a token ends with the index of its entry, in 3.6 with the one before. Both forms are accepted. */
     private static String withPreviousIndex(String token) {
+        return withIndexMovedBy(token, -1);
+    }
+
+    private static String withIndexMovedBy(String token, int distance) {
         int index = token.lastIndexOf('.') + 1;
-        return token.substring(0, index) + (Long.parseLong(token.substring(index)) - 1);
+        return token.substring(0, index) + (Long.parseLong(token.substring(index)) + distance);
     }
 
     @Override
@@ -74,6 +83,13 @@ final class SimpleTokenProvider implements TokenProvider {
             owners.put(withPreviousIndex(token), owner);
         } else if (request.hasAuthDisable()) {
             owners.invalidateAll();
+        }
+    }
+
+    @Override
+    public void revoke(String token) {
+        if (token.matches("[a-zA-Z]+\\.\\d{1,18}")) {
+            owners.invalidateAll(List.of(token, withIndexMovedBy(token, -1), withIndexMovedBy(token, 1)));
         }
     }
 

@@ -15,6 +15,9 @@ interface TokenProvider extends AutoCloseable {
     /** Returns the owner of a token; empty if it is invalid or has expired. */
     Optional<AuthInfo> verify(String token, AuthState state);
 
+    /** Makes a token invalid on this member. */
+    void revoke(String token);
+
     /** Called on the apply thread for each command that wasn't rejected. */
     default void onApplied(InternalRaftRequest request, AppliedResult result) {}
 

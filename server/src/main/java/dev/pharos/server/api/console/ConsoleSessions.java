@@ -221,9 +221,17 @@ final class ConsoleSessions {
         return "; HttpOnly; SameSite=Strict" + (isSecure ? "; Secure" : "");
     }
 
+    /** The browser forgets its cookie even if the other members cannot be told. */
     ExchangeListener logOut(HttpServerExchange exchange) {
-        exchange.respond(CompleteHttpResponse.json(200, "{}")
-                .with("Set-Cookie", cookieName(exchange.head()) + "=; Max-Age=0" + cookieAttributes(exchange)));
+        addToken(exchange);
+        String cookie = cookieName(exchange.head()) + "=; Max-Age=0" + cookieAttributes(exchange);
+        authenticator.logOut(authenticator.credentialsOf(exchange).token()).whenComplete((done, failure) -> {
+            CompleteHttpResponse response = failure == null
+                    ? CompleteHttpResponse.json(200, "{}")
+                    : new PageException(503, "the other members accept this session until its token expires")
+                            .toResponse();
+            exchange.respond(response.with("Set-Cookie", cookie));
+        });
         return ExchangeListener.IGNORING;
     }
 }

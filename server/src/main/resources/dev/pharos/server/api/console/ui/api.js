@@ -86,8 +86,11 @@ export async function logIn(name, password) {
 
 export async function logOut() {
   credentials = undefined;
-  csrfToken.set('');
-  await send('session', { method: 'DELETE' }).finally(() => location.reload());
+  // The member needs the CSRF token to find the session.
+  await send('session', { method: 'DELETE' }).finally(() => {
+    csrfToken.set('');
+    location.reload();
+  });
 }
 
 // Another tab has logged in or out.
