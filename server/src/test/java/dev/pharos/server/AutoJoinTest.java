@@ -22,6 +22,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -268,6 +269,28 @@ class AutoJoinTest {
 
             assertThatThrownBy(startJoining(second, cluster.member(0), "existing")::get)
                     .hasMessageContaining(cluster.clientUrl() + " does not use TLS");
+        }
+    }
+
+    @Test
+    void with_the_default_state_a_majority_that_has_lost_its_data_founds_nothing() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(home.resolve("cluster"), 3, AUTO_JOIN)) {
+            cluster.members().forEach(LocalServer::stop);
+            List<Future<?>> founders = new ArrayList<>();
+            try (ServerSocket silent = new ServerSocket(
+                    URI.create(cluster.member(2).peerUrl()).getPort(), 50, InetAddress.getLoopbackAddress())) {
+                for (LocalServer wiped : cluster.members().subList(0, 2)) {
+                    Files.move(wiped.dataDir(), home.resolve("lost-" + founders.size()));
+                    founders.add(starts.submit(() -> {
+                        wiped.start();
+                        return null;
+                    }));
+                }
+                awaitRequests(silent, "/members ", 24);
+            }
+            assertThat(founders).noneMatch(Future::isDone);
+            starts.shutdownNow();
+            assertThat(starts.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
         }
     }
 }

@@ -123,9 +123,8 @@ record OptionValidator(OptionValues values) {
                 hasToken && values.isTrue("auto-join"),
                 "--auto-join cannot be used with --discovery-token; use --initial-cluster or --discovery-srv");
         rejectIf(
-                values.hasText("bootstrap-file") && (hasToken || values.isTrue("auto-join")),
-                "--bootstrap-file cannot be used with --auto-join or --discovery-token;"
-                        + " add members with pharos cluster add");
+                values.hasText("bootstrap-file") && hasToken,
+                "--bootstrap-file cannot be used with --discovery-token; list the members in --initial-cluster");
         // Without pre-votes, a founder would leave its first term before the other founders have confirmed it.
         rejectIf(
                 values.hasText("bootstrap-file") && !values.isTrue("pre-vote"), "--bootstrap-file requires --pre-vote");

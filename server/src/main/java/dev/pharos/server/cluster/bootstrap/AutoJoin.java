@@ -18,10 +18,12 @@ import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc.ClusterBlockingStub;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberAddResponse;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
 import dev.pharos.wire.proto.etcdserverpb.MemberPromoteRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberRemoveResponse;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -36,15 +38,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * {@code --auto-join}: a member without data adds itself as an operator would, through the cluster's client API.
+ * {@code --auto-join}: a member without data adds itself as an operator would. It calls the peer port if
+ * that accepts its certificate, and otherwise the client API, which needs a login with the role root.
  *
  * <pre>
  *   the cluster has no member with these peer URLs  ->  add a learner
@@ -95,9 +102,7 @@ public final class AutoJoin {
                 logWaitReason("no other member responds at its peer URL; the initial cluster is "
                         + options.bootstrap().initialCluster());
             } else if (ownsPeerUrls(remote.get()) && isVersionChecked(join, remote.get())) {
-                Optional<ClusterMember> self = callVoter(remote.get().members(), this::prepare)
-                        .flatMap(Function.identity())
-                        .flatMap(remote.get()::member);
+                Optional<ClusterMember> self = prepare(remote.get().members()).flatMap(remote.get()::member);
                 if (self.isPresent()) {
                     return join.joinAs(self.get(), remote.get());
                 }
@@ -141,12 +146,52 @@ public final class AutoJoin {
         return problem.isEmpty();
     }
 
+    /** The methods of etcd's service {@code Cluster} on a voting member. */
+    private record Voter(
+            Function<MemberListRequest, MemberListResponse> list,
+            Function<MemberAddRequest, MemberAddResponse> add,
+            Consumer<MemberRemoveRequest> remove) {
+        static Voter asClient(EndpointConnection voter) {
+            return new Voter(
+                    request -> call(voter, cluster -> cluster.memberList(request)),
+                    request -> call(voter, cluster -> cluster.memberAdd(request)),
+                    request -> call(voter, cluster -> cluster.memberRemove(request)));
+        }
+
+        static Voter asPeer(PeerClient peers, ClusterMember voter) {
+            return new Voter(
+                    request -> peers.join(voter, "MemberList", request, MemberListResponse.parser())
+                            .join(),
+                    request -> peers.join(voter, "MemberAdd", request, MemberAddResponse.parser())
+                            .join(),
+                    request -> peers.join(voter, "MemberRemove", request, MemberRemoveResponse.parser())
+                            .join());
+        }
+    }
+
     /** Takes the next step. Returns the ID of this member once the cluster waits for it. */
-    private Optional<Long> prepare(EndpointConnection voter) {
+    private Optional<Long> prepare(List<ClusterMember> members) {
+        List<ClusterMember> voters = otherVoters(members).toList();
+        try {
+            if (!voters.isEmpty()) {
+                return prepare(Voter.asPeer(
+                        peers, voters.get(ThreadLocalRandom.current().nextInt(voters.size()))));
+            }
+        } catch (CompletionException failure) {
+            if (!(failure.getCause() instanceof PeerClient.PeerRejectedException rejected
+                    && rejected.status() == 404)) {
+                logWaitReason(String.valueOf(CompletionCause.of(failure).getMessage()));
+                return Optional.empty();
+            }
+        }
+        return callVoter(members, voter -> prepare(Voter.asClient(voter))).flatMap(Function.identity());
+    }
+
+    private Optional<Long> prepare(Voter voter) {
         // Linearizable, because a stale list could show a member as never started that has already voted.
         MemberListRequest linearizable =
                 MemberListRequest.newBuilder().setLinearizable(true).build();
-        MemberListResponse list = call(voter, cluster -> cluster.memberList(linearizable));
+        MemberListResponse list = voter.list().apply(linearizable);
         Optional<Member> self = list.getMembersList().stream()
                 .filter(member -> Set.copyOf(member.getPeerURLsList()).equals(peerUrls))
                 .findFirst();
@@ -161,7 +206,7 @@ public final class AutoJoin {
                     .addAllPeerURLs(peerUrls)
                     .setIsLearner(true)
                     .build();
-            long id = call(voter, cluster -> cluster.memberAdd(add)).getMember().getID();
+            long id = voter.add().apply(add).getMember().getID();
             log.info("auto-join: added this member as a learner")
                     .with("member-id", Long.toHexString(id))
                     .write();
@@ -172,7 +217,7 @@ public final class AutoJoin {
             return Optional.of(id);
         }
         MemberRemoveRequest remove = MemberRemoveRequest.newBuilder().setID(id).build();
-        call(voter, cluster -> cluster.memberRemove(remove));
+        voter.remove().accept(remove);
         log.warn("auto-join: removed the former member with these peer URLs, because its data is lost")
                 .with("member-id", Long.toHexString(id))
                 .write();
@@ -228,24 +273,35 @@ public final class AutoJoin {
     }
 
     /** Needs no password, because the certificate of a peer is sufficient. Only the leader agrees. */
-    private void requestPromotionAsPeer(long self, ClusterState state) throws InterruptedException {
+    private boolean requestPromotionAsPeer(long self, ClusterState state) throws InterruptedException {
         List<String> reasons = new ArrayList<>();
         for (ClusterMember voter : state.sorted()) {
             try {
                 if (!voter.isLearner()) {
                     peers.promote(voter, self, "").get();
-                    return;
+                    log.info("auto-join: promoted this member to a voting member")
+                            .write();
+                    return true;
                 }
             } catch (ExecutionException rejected) {
                 reasons.add(voter.name() + ": " + CompletionCause.of(rejected).getMessage());
             }
         }
         logWaitReason("this member is still a learner: " + reasons);
+        return false;
+    }
+
+    private boolean mayHaveEtcdLeader(ClusterState state) {
+        return otherVoters(state.sorted())
+                .anyMatch(voter -> peers.report(voter)
+                        .handle((report, failure) -> failure != null
+                                && CompletionCause.of(failure) instanceof PeerClient.PeerRejectedException)
+                        .join());
     }
 
     private void requestPromotion(long self, ClusterState state) throws InterruptedException {
-        if (options.bootstrap().file().isPresent()) {
-            requestPromotionAsPeer(self, state);
+        // etcd may require a login even at its peer port.
+        if (requestPromotionAsPeer(self, state) || !options.bootstrap().autoJoin() || !mayHaveEtcdLeader(state)) {
             return;
         }
         MemberPromoteRequest request =
@@ -260,11 +316,15 @@ public final class AutoJoin {
         }
     }
 
+    private Stream<ClusterMember> otherVoters(Collection<ClusterMember> members) {
+        return members.stream()
+                .filter(member ->
+                        !member.isLearner() && !Set.copyOf(member.peerUrls()).equals(peerUrls));
+    }
+
     /** Sends requests to another voter, chosen round-robin. Returns empty if they failed and can be retried. */
     private <T> Optional<T> callVoter(Collection<ClusterMember> members, Function<EndpointConnection, T> requests) {
-        List<String> endpoints = members.stream()
-                .filter(member ->
-                        !member.isLearner() && !Set.copyOf(member.peerUrls()).equals(peerUrls))
+        List<String> endpoints = otherVoters(members)
                 .flatMap(member -> member.clientUrls().stream())
                 .filter(url -> url.startsWith("http"))
                 .toList();

@@ -100,12 +100,14 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
             throw new ServerStartException(mismatch.get());
         }
         ClusterJoin join = new ClusterJoin(cluster, name, sources);
-        if (options.bootstrap().file().isPresent()) {
-            return new OneTimeBootstrap(options, sources).foundOrJoin(join, createFounder(initialMembers, name));
-        }
+        OneTimeBootstrap once = new OneTimeBootstrap(options, sources);
         if (options.bootstrap().autoJoin()) {
-            Optional<Bootstrap> founder = isNew ? Optional.of(createFounder(initialMembers, name)) : Optional.empty();
+            Optional<Bootstrap> founder =
+                    isNew && once.mayFound() ? Optional.of(createFounder(initialMembers, name)) : Optional.empty();
             return new AutoJoin(options, sources).joinOrFound(join, founder);
+        }
+        if (options.bootstrap().file().isPresent()) {
+            return once.foundOrJoin(join, createFounder(initialMembers, name));
         }
         if (!isNew) {
             return join.run();

@@ -2,10 +2,12 @@ package dev.pharos.server.cluster.bootstrap;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.formats.internal.ApplicationRole;
 import dev.pharos.formats.internal.ApplicationRole.Preset;
 import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.auth.PasswordHashes;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.wire.proto.authpb.Permission;
@@ -30,10 +32,13 @@ import java.util.stream.Stream;
 
 /**
  * The content of a bootstrap file: the lines {@code root=HASH} and, optionally, {@code backup=HASH}, with the bcrypt
- * hashes of the passwords.
+ * hashes of the passwords. Instead of a hash, {@code file:PATH} names a file with the password, such as a Kubernetes
+ * secret.
  */
 record InitialUsers(String rootHash, Optional<String> backupHash) {
     private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$\\d\\d\\$[./A-Za-z0-9]{53}");
+    private static final String FILE = "file:";
+    private static final int BCRYPT_COST = 10;
     private static final String BACKUP = Preset.BACKUP.label();
 
     /** @throws ServerStartException if the file is unreadable or damaged */
@@ -42,7 +47,10 @@ record InitialUsers(String rootHash, Optional<String> backupHash) {
             Properties hashes = new Properties();
             hashes.load(new StringReader(Files.readString(file)));
             InitialUsers users = new InitialUsers(
-                    hashes.getProperty(AuthState.ROOT, ""), Optional.ofNullable(hashes.getProperty(BACKUP)));
+                    hashOf(hashes.getProperty(AuthState.ROOT, "")),
+                    hashes.containsKey(BACKUP)
+                            ? Optional.of(hashOf(hashes.getProperty(BACKUP, "")))
+                            : Optional.empty());
             if (!Stream.concat(Stream.of(users.rootHash), users.backupHash.stream())
                     .allMatch(BCRYPT.asMatchPredicate())) {
                 throw new IOException("a password hash is missing or incomplete");
@@ -54,6 +62,20 @@ record InitialUsers(String rootHash, Optional<String> backupHash) {
                             + "); copy the member's directory again, and let the member's user own it",
                     failure);
         }
+    }
+
+    private static String hashOf(String value) throws IOException {
+        if (!value.startsWith(FILE)) {
+            return value;
+        }
+        ByteString password = ByteString.copyFromUtf8(Files.readString(Path.of(value.substring(FILE.length())))
+                .lines()
+                .findFirst()
+                .orElse(""));
+        if (password.isEmpty() || password.size() > PasswordHashes.MAX_PASSWORD_BYTES) {
+            throw new IOException("the first line of " + value + " must be a password of at most 72 bytes");
+        }
+        return PasswordHashes.hash(password, BCRYPT_COST).toStringUtf8();
     }
 
     /**

@@ -26,6 +26,8 @@ import java.util.function.Predicate;
  *   no data, no file          ->  wait until the operator has added a learner with these peer URLs
  * </pre>
  *
+ * <p>With {@code --auto-join}, founders also wait for each other, and a member without data adds itself.
+ *
  * <p>The file alone is no proof, because an operator may copy it to the machine again. Used by the starting thread.
  */
 public final class OneTimeBootstrap {
@@ -50,11 +52,20 @@ public final class OneTimeBootstrap {
         return options.bootstrap().file().filter(Files::exists);
     }
 
+    private boolean applies() {
+        return options.bootstrap().file().isPresent() || options.bootstrap().autoJoin();
+    }
+
+    /** Reads the file, in order to report a damaged one before anything is written. */
+    boolean mayFound() {
+        return options.bootstrap().file().isEmpty()
+                || existingFile().map(InitialUsers::read).isPresent();
+    }
+
     /** Determines the identity of a member without data. Blocks for as long as it has none. */
     Bootstrap foundOrJoin(ClusterJoin join, Bootstrap founder) throws InterruptedException {
         Optional<RemoteCluster> remote = join.fetchRemoteCluster();
-        // Reading the file now reports a damaged one before anything is written.
-        if (existingFile().map(InitialUsers::read).isPresent()
+        if (mayFound()
                 && remote.map(view -> AutoJoin.awaitsFounder(view, founder)).orElse(true)) {
             return founder;
         }
@@ -101,7 +112,7 @@ public final class OneTimeBootstrap {
      */
     public void awaitReplay(MemberContext member) throws InterruptedException {
         long committed = member.status().committed();
-        while (options.bootstrap().file().isPresent() && member.status().applied() < committed) {
+        while (applies() && member.status().applied() < committed) {
             TimeUnit.MILLISECONDS.sleep(REPLAY_POLL_MILLIS);
         }
     }
@@ -114,12 +125,20 @@ public final class OneTimeBootstrap {
      * @throws ServerStartException if the cluster has been founded before
      */
     public void awaitOtherFounders(MemberContext member) throws InterruptedException {
-        if (options.bootstrap().file().isEmpty() || member.status().term() > FIRST_TERM) {
+        // etcdutl restores a member with its old ID and the first term, but also with its name.
+        if (!applies()
+                || member.status().term() > FIRST_TERM
+                || member.cluster()
+                        .member(member.memberId())
+                        .filter(ClusterMember::hasStarted)
+                        .isPresent()) {
             return;
         }
         Bootstrap founder = Bootstrap.createFounder(
                 InitialMembers.of(options, sources), options.member().name());
-        if (founder.identity().memberId() != member.memberId()) {
+        boolean listsOnlySome = options.bootstrap().file().isEmpty()
+                && founder.identity().clusterId() != member.header().getClusterId();
+        if (founder.identity().memberId() != member.memberId() || listsOnlySome) {
             // The member joins, or was restored from a backup.
             return;
         }
@@ -128,8 +147,11 @@ public final class OneTimeBootstrap {
                 throw new ServerStartException(
                         "the cluster has been founded before, and this member has lost its data since; delete "
                                 + options.member().dataDir()
-                                + ", start the member again, and run: pharos cluster replace "
-                                + options.member().name());
+                                + " and start the member again"
+                                + (options.bootstrap().autoJoin()
+                                        ? ""
+                                        : ", and then run: pharos cluster replace "
+                                                + options.member().name()));
             }
         }
     }

@@ -9,6 +9,9 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import dev.pharos.kvstore.auth.AuthInfo;
+import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.kvstore.failpoint.Failpoint;
@@ -16,6 +19,7 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.ClusterOperations;
 import dev.pharos.kvstore.operations.ClusterOperations.PromotionErrorText;
 import dev.pharos.kvstore.operations.DowngradeOperations;
+import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.kvstore.operations.MaintenanceOperations;
 import dev.pharos.kvstore.watch.WatchHub;
@@ -28,10 +32,14 @@ import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.leasepb.LeaseInternalRequest;
 import dev.pharos.wire.proto.leasepb.LeaseInternalResponse;
@@ -42,10 +50,12 @@ import dev.pharos.wire.proto.pharospb.RenewalBatch;
 import dev.pharos.wire.value.Bytes;
 import io.netty.buffer.Unpooled;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
  * Handles the requests that members send each other through a {@link PeerClient}: renewals and lookups of leases, whose
@@ -92,6 +102,9 @@ public final class PeerApiRouter implements RequestHandler {
         if (path.startsWith(PROMOTE_PATH)) {
             return readRequest(exchange, "POST", body -> promote(exchange, path.substring(PROMOTE_PATH.length())));
         }
+        if (path.startsWith(PeerClient.JOIN_PATH) && hasCertificate(exchange)) {
+            return join(exchange, path.substring(PeerClient.JOIN_PATH.length()));
+        }
         return switch (path) {
             case "/leases" ->
                 readMessage(exchange, LeaseKeepAliveRequest.parser(), request -> renew(exchange, request));
@@ -113,6 +126,50 @@ public final class PeerApiRouter implements RequestHandler {
             case "/downgrade/enabled" -> isDowngrading(exchange);
             default -> exchange.respondAndIgnoreBody(CompleteHttpResponse.notFound());
         };
+    }
+
+    private static boolean hasCertificate(HttpServerExchange exchange) {
+        try {
+            return exchange.tlsSession().isPresent()
+                    && exchange.tlsSession().get().getPeerCertificates().length > 0;
+        } catch (SSLPeerUnverifiedException anonymous) {
+            return false;
+        }
+    }
+
+    /** Serves {@code --auto-join}. A peer can propose any entry to the log, so this gives it no further power. */
+    private ExchangeListener join(HttpServerExchange exchange, String method) {
+        Principal peer = new Principal(
+                auth -> new AuthInfo(AuthState.ROOT, auth.revision()),
+                Tenant.SERVER,
+                new Principal.Origin(
+                        "POST " + exchange.head().path(),
+                        Tenant.of(exchange.remoteAddress()).name(),
+                        ""));
+        return switch (method) {
+            case "MemberList" ->
+                serve(exchange, MemberListRequest.parser(), request -> cluster.list(Freshness.LINEARIZABLE));
+            case "MemberAdd" ->
+                serve(
+                        exchange,
+                        MemberAddRequest.parser(),
+                        request -> cluster.add(peer, request.getPeerURLsList(), ClusterMember.Kind.LEARNER));
+            case "MemberRemove" ->
+                serve(exchange, MemberRemoveRequest.parser(), request -> cluster.remove(peer, request.getID()));
+            default -> exchange.respondAndIgnoreBody(CompleteHttpResponse.notFound());
+        };
+    }
+
+    private static <Q, A extends Message> ExchangeListener serve(
+            HttpServerExchange exchange, Parser<Q> parser, Function<Q, CompletionStage<A>> operation) {
+        return readMessage(
+                exchange,
+                parser,
+                request -> respond(
+                        exchange,
+                        CompletableFuture.completedFuture(request).thenCompose(operation),
+                        PeerApiRouter::message,
+                        error -> CompleteHttpResponse.error(503, error.message())));
     }
 
     private void renew(HttpServerExchange exchange, LeaseKeepAliveRequest request) {

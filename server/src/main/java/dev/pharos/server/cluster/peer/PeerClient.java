@@ -50,7 +50,7 @@ import java.util.stream.Collectors;
  * member rejected the request, and with {@link PeerUnreachableException} if none responded. Thread-safe.
  */
 public final class PeerClient implements AutoCloseable {
-    /** Where a member serves its report for the console. etcd lacks this path and the next four. */
+    /** Where a member serves its report for the console. etcd lacks this path and the following ones. */
     public static final String REPORT_PATH = "/members/report";
 
     public static final String USAGE_PATH = "/members/usage/";
@@ -59,6 +59,9 @@ public final class PeerClient implements AutoCloseable {
 
     static final String RENEWALS_PATH = "/members/renewals";
     static final String HISTORY_PATH = "/members/history";
+
+    /** Followed by a method of etcd's service {@code Cluster}. */
+    static final String JOIN_PATH = "/members/join/";
 
     private static final String PROTOBUF = "application/protobuf";
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
@@ -142,6 +145,11 @@ public final class PeerClient implements AutoCloseable {
                 leader.peerUrls(),
                 url -> send(request(url + path).header("Authorization", token).POST(BodyPublishers.noBody()))
                         .thenApply(response -> parseJson(response, PeerClient::members)));
+    }
+
+    /** Lists, adds or removes members, with this member's peer certificate instead of a login. */
+    public <A> CompletableFuture<A> join(ClusterMember voter, String method, Message request, Parser<A> parser) {
+        return tryInTurn(voter.peerUrls(), url -> post(url + JOIN_PATH + method, request, parser));
     }
 
     /** Asks the leader to renew a lease. */
