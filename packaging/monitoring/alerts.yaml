@@ -28,6 +28,7 @@ groups:
           summary: "Member {{ $labels.Remote }} is unreachable from all other members"
           description: >-
             Another failure may stop the cluster. Start or replace the member. For its name, run: pharos doctor
+            If it is gone permanently, as after kubectl scale, run: pharos cluster remove {{ $labels.Remote }}
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosmemberdown
       - alert: PharosTargetDown
         expr: |
@@ -151,6 +152,30 @@ groups:
           summary: "{{ $labels.instance }} cannot load its new TLS files"
           description: "The member keeps its old certificates, but would fail to restart. See its log for the reason."
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscertificatenotloaded
+      - alert: PharosTlsConnectionsRejected
+        expr: sum by (job, instance) (rate(pharos_tls_rejected_connections_total[5m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps rejecting TLS connections"
+          description: "A client or a member has a wrong, expired or revoked certificate. The log names its address."
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharostlsconnectionsrejected
+      - alert: PharosAuditRecordsLost
+        expr: sum by (job, instance) (increase(pharos_audit_records_lost_total[10m])) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has lost records of its audit log"
+          description: "Check the disk of the audit log, and the log of the member."
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosauditrecordslost
+      - alert: PharosShareExceeded
+        expr: sum by (job, instance) (rate(pharos_share_rejections_total[5m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps rejecting a client that exceeds its share of memory"
+          description: "Find the client with: pharos top --sort rejected"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosshareexceeded
       - alert: PharosBackupOld
         expr: time() - max by (job) (max_over_time(pharos_backup_last_timestamp_seconds[1h])) > 3600
         for: 25h

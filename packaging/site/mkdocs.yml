@@ -84,7 +84,6 @@ nav:
       - use/local-cluster.md
   - Operate:
       - operate/production.md
-      - operate/checklist.md
       - operate/install.md
       - operate/kubernetes.md
       - operate/security.md

@@ -85,6 +85,24 @@ tests:
       - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="PharosCertificateNotLoaded"}', value: 1}]}
   - interval: 30s
     input_series:
+      - {series: 'pharos_share_rejections_total{job="p",instance="a"}', values: 0x10 1+1x50}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 5m, exp_samples: []}
+      - {expr: *fired, eval_time: 25m, exp_samples: [{labels: '{alertname="PharosShareExceeded"}', value: 1}]}
+  - interval: 30s
+    input_series:
+      - {series: 'pharos_audit_records_lost_total{job="p",instance="a"}', values: 0x10 1+1x50}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 5m, exp_samples: []}
+      - {expr: *fired, eval_time: 25m, exp_samples: [{labels: '{alertname="PharosAuditRecordsLost"}', value: 1}]}
+  - interval: 30s
+    input_series:
+      - {series: 'pharos_tls_rejected_connections_total{job="p",instance="a"}', values: 0x10 1+1x50}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 5m, exp_samples: []}
+      - {expr: *fired, eval_time: 25m, exp_samples: [{labels: '{alertname="PharosTlsConnectionsRejected"}', value: 1}]}
+  - interval: 30s
+    input_series:
       - {series: 'pharos_backup_last_timestamp_seconds{job="p",instance="a"}', values: 0x3200}
     promql_expr_test:
       - {expr: *fired, eval_time: 25h, exp_samples: []}

@@ -3,11 +3,13 @@ package dev.pharos.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Kv;
+import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.testkit.await.Await;
@@ -199,6 +201,37 @@ final class DoctorCommandTest {
             int old = bytes.read();
             bytes.seek(position);
             bytes.write(old ^ 1);
+        }
+    }
+
+    @Test
+    void it_lists_what_production_needs_and_the_denied_calls_of_each_application() throws Exception {
+        try (OperatedCluster site = new OperatedCluster(folder, 1)) {
+            assertThat(site.run("doctor --production -o json").out())
+                    .contains(
+                            "auth-off",
+                            "client-tls-off",
+                            "peer-tls-off",
+                            "audit-log-off",
+                            "v2-enabled",
+                            "empty-passwords",
+                            "corruption-checks-off",
+                            "may-found-again",
+                            "too-few-members",
+                            "continuous-backup-missing");
+
+            site.withUsers().addUser("legacy");
+            site.addApplication("orders", "");
+            assertThatThrownBy(() -> site.connect("legacy", 1).kv().put("foreign", "1"))
+                    .hasMessageContaining("permission denied");
+            site.connect("legacy", 1).watch(WatchOptions.key("foreign"), events -> {});
+            site.succeed("backup --once --to " + folder.resolve("backup"));
+
+            Await.until(() -> site.run("doctor --production")
+                    .out()
+                    .matches("(?s).*WARNING +([2-9]|\\d\\d+) calls of legacy were denied.*the backup, which is .*"));
+            assertThat(site.run("doctor --production").out()).contains("no quota: legacy\n");
+            assertThat(site.runAs("legacy", "doctor --production").err()).contains("root");
         }
     }
 }

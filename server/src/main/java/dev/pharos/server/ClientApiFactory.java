@@ -79,7 +79,12 @@ record ClientApiFactory(
                         context.pools().readers().of(Tenant.SERVER),
                         timeline::between,
                         accounts,
-                        metrics.disk().restorableUntil::set,
+                        request -> {
+                            metrics.disk().backupEncrypted.set(request.getEncrypted() ? 1 : 0);
+                            metrics.disk()
+                                    .restorableUntil
+                                    .set(TimeUnit.MILLISECONDS.toSeconds(request.getRestorableMillis()));
+                        },
                         services.historyUses()::onBackupRead)
                 .bindService());
         metrics.grpc()
@@ -187,7 +192,8 @@ record ClientApiFactory(
 
     Diagnostics createDiagnostics(DataDir dataDir, MemberTls tls, StoreObservers observers) {
         PeerClient peers = context.peers();
-        MemberReporter reporter = new MemberReporter(member, options(), services.quota(), tls, metrics);
+        MemberReporter reporter =
+                new MemberReporter(member, options(), services.quota(), tls, metrics, memory().budget());
         ClusterMonitor monitor =
                 new ClusterMonitor(member, reporter, peers, context.reachability(), dataDir.timeline());
         ClusterUsage usage = new ClusterUsage(

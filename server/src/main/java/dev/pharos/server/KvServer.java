@@ -3,6 +3,7 @@ package dev.pharos.server;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.repeat;
 
+import com.google.gson.Gson;
 import dev.pharos.kvstore.activestore.ActiveStore;
 import dev.pharos.kvstore.activestore.ActiveStore.StoreCallbacks;
 import dev.pharos.kvstore.activestore.ActiveStore.StoreLocation;
@@ -28,6 +29,7 @@ import dev.pharos.kvstore.proposal.Proposer.ProposerCallbacks;
 import dev.pharos.kvstore.proposal.Proposer.RequestIdGenerator;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.WatchHub.WatchHubContext;
+import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.node.RaftNode;
 import dev.pharos.raft.storage.LogIdentity;
 import dev.pharos.raft.storage.MemberStorage;
@@ -76,6 +78,9 @@ import dev.pharos.server.network.EventLoops;
 import dev.pharos.server.network.GrpcServerConfig;
 import dev.pharos.server.network.ListenerGroup;
 import dev.pharos.server.network.MultiplexService;
+import dev.pharos.server.network.http.CompleteHttpResponse;
+import dev.pharos.server.network.http.ExchangeListener;
+import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.http.ResponseSender;
 import dev.pharos.server.network.limits.ReceiveLimits;
@@ -104,6 +109,7 @@ import dev.pharos.server.process.telemetry.OverloadLog;
 import dev.pharos.server.process.telemetry.PeerEventReporter;
 import dev.pharos.server.process.telemetry.SnapshotInstallLog;
 import dev.pharos.server.security.Authenticator;
+import dev.pharos.wire.internal.LogPosition;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import java.time.Duration;
 import java.util.Optional;
@@ -476,12 +482,28 @@ public final class KvServer implements AutoCloseable {
         founding.complete(member);
     }
 
+    private ExchangeListener serveLogPosition(HttpServerExchange exchange) {
+        EntryId last = member.status().last();
+        LogPosition position = new LogPosition(
+                member.header().getClusterId(),
+                member.memberId(),
+                last.term(),
+                last.index(),
+                (int) member.cluster().sorted().stream()
+                        .filter(each -> !each.isLearner())
+                        .count(),
+                member.isLearner(),
+                options.member().name());
+        return exchange.respondAndIgnoreBody(CompleteHttpResponse.json(200, new Gson().toJson(position)));
+    }
+
     /** After the first failed attempt, the client port reports what this member is waiting for. */
     private void publish(MemberPublisher publisher, PeerReachability peers) throws InterruptedException {
         if (publisher.tryPublish()) {
             return;
         }
-        ListenerGroup startup = clientEndpoints.openStartupListener(() -> publisher.describeWait(peers));
+        ListenerGroup startup =
+                clientEndpoints.openStartupListener(() -> publisher.describeWait(peers), this::serveLogPosition);
         try {
             boolean isPublished = false;
             while (!isPublished) {
@@ -539,7 +561,8 @@ public final class KvServer implements AutoCloseable {
                 new ResponseSender(componentOptions.memory().unreadMetrics()));
         ResponseMemoryLimiter jsonMemory =
                 (headers, bytes) -> services.reserveJsonMemory(authenticator.tenantOfGatewayCall(headers), bytes);
-        HttpServices http = new HttpServices(monitoring, jsonMemory, authenticator::namesUser, v2, console);
+        HttpServices http =
+                new HttpServices(monitoring, jsonMemory, authenticator::namesUser, v2, console, this::serveLogPosition);
         MultiplexService multiplexer =
                 new MultiplexService(grpc, componentOptions.memory().multiplexedCalls());
         clientEndpoints.open(multiplexer.allServices(), inProcessServer, http);

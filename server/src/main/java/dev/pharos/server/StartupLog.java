@@ -71,7 +71,7 @@ final class StartupLog {
         boolean isDefault = url.matches("http://(localhost|127\\.0\\.0\\.1):2379");
         return "\nPharos " + BuildInfo.current() + " is ready. Press Ctrl-C to stop.\n"
                 + "  clients  " + String.join(", ", texts(urls)) + "\n"
-                + (options.service().http().console() && console.startsWith("http")
+                + (options.service().http().console().isEnabled() && console.startsWith("http")
                         ? "  console  " + console + "/ui/\n"
                         : "")
                 + "  try      etcdctl" + (isDefault ? "" : " --endpoints " + url) + " put greeting hello\n"

@@ -63,7 +63,7 @@ final class ClusterShell implements AutoCloseable {
         Files.createDirectories(root.resolve("scratch"));
         Launcher.program(
                 root.resolve("bin/pharos"),
-                "case $1 in init | cluster | apps | config | services | backup | restore | undo) "
+                "case $1 in init | doctor | cluster | apps | config | services | backup | restore | undo) "
                         + exec(TestJvm.program(PharosMain.class.getName()))
                         + ";;\nagent) shift; " + exec(TestJvm.program("dev.pharos.agent.AgentMain")) + ";; esac\n"
                         + startsMember);

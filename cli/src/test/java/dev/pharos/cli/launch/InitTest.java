@@ -277,6 +277,7 @@ final class InitTest {
                     .handle((done, failure) -> failure == null)
                     .join());
         }
+        assertRefused(cluster("recover --command-timeout 1m"), "no recovery is needed");
         assertRefused(cluster("remove m1"), "--yes");
         assertRefused(cluster("remove m1 --yes"), "could lose its quorum");
         assertRefused(cluster("move m1=127.0.0.2"), "could lose its quorum");
@@ -299,6 +300,10 @@ final class InitTest {
             awaitLog(name, "the cluster has been founded before");
         }
 
+        kill("m1");
+        kill("m2");
+        Await.until(
+                () -> cluster("recover").out().contains("1 of 3 voting members respond, and m3 has the most complete"));
         stop();
         recoverFromThirdMemberAndRetireIt();
     }

@@ -59,6 +59,10 @@ public final class BackupArchive implements AutoCloseable {
         this.work = work;
     }
 
+    public boolean isEncrypted() {
+        return codec.isEncrypting();
+    }
+
     /** Opens the archive at a location: a directory, or {@code s3://BUCKET/PREFIX}. */
     public static BackupArchive open(
             String location, Optional<Path> keyFile, Map<String, String> environment, WorkDirectory work)

@@ -172,4 +172,8 @@ final class BackupFileCodec {
             def.setLevel(Deflater.BEST_SPEED);
         }
     }
+
+    boolean isEncrypting() {
+        return cipher.isPresent();
+    }
 }

@@ -285,7 +285,9 @@ public final class ContinuousBackup implements AutoCloseable {
     /** Returns empty if the server does not implement the RPC. */
     private Optional<Changes> read(@Nullable BackupPosition after, long restorableMillis, Duration timeout)
             throws InterruptedException {
-        ChangesRequest.Builder request = ChangesRequest.newBuilder().setRestorableMillis(restorableMillis);
+        ChangesRequest.Builder request = ChangesRequest.newBuilder()
+                .setRestorableMillis(restorableMillis)
+                .setEncrypted(archive.isEncrypted());
         if (after != null) {
             request.setAfter(after);
         }

@@ -202,8 +202,9 @@ public final class QuorumRecovery {
         DiskLock lock = lock(dir);
         try {
             StoppedMember survivor = compare(Map.of(dir.root().toString(), dir));
-            out.accept("If other members also have their data, run this command with --dry-run on each of them."
-                    + " Recover the member with the highest TERM. If there is a tie, the highest LAST ENTRY wins.");
+            out.accept("If other members also have their data, and you have not compared them"
+                    + " yet, start them all, and run this command"
+                    + " with the credentials of the cluster instead of --data-dir.");
             if (confirmation.isEmpty()) {
                 return;
             }

@@ -180,7 +180,6 @@ public record ServerOptions(
      * @param hostWhitelist the only host names that plaintext requests may use; {@code *} allows all; may be empty
      * @param jsonGateway whether to serve the JSON gateway under {@code /v3/}
      * @param v2Api whether to serve etcd's v2 API under {@code /v2/}
-     * @param console whether to serve the web console under {@code /ui/}, and discovery for Prometheus
      * @param metrics which metrics to record: the flag {@code --metrics}
      * @param registries the registries whose services are exported as metrics
      */
@@ -189,7 +188,7 @@ public record ServerOptions(
             List<String> hostWhitelist,
             boolean jsonGateway,
             boolean v2Api,
-            boolean console,
+            ConsoleOptions console,
             MetricsDetail metrics,
             List<DiscoveryKeys> registries) {
         /** The level of detail of the metrics. */
@@ -198,6 +197,9 @@ public record ServerOptions(
             /** Adds histograms of the duration of gRPC calls, by method. */
             EXTENSIVE
         }
+
+        /** What is served under {@code /ui/} and {@code /sd/}. */
+        public record ConsoleOptions(boolean isEnabled, boolean allowsChanges, boolean servesPrometheus) {}
 
         public HttpOptions {
             registries = List.copyOf(registries);

@@ -181,7 +181,10 @@ record ServerOptionsFactory(OptionValues values, AdvertisedAddresses addresses, 
                 values.names("host-whitelist"),
                 values.isTrue("enable-grpc-gateway"),
                 values.isTrue("enable-v2"),
-                values.isTrue("enable-console"),
+                new HttpOptions.ConsoleOptions(
+                        values.isTrue("enable-console"),
+                        values.isTrue("enable-grpc-gateway") && !values.isTrue("console-read-only"),
+                        values.isTrue("enable-prometheus-sd")),
                 values.text("metrics").equals("extensive") ? MetricsDetail.EXTENSIVE : MetricsDetail.BASIC,
                 values.names("metrics-registry-folders").stream()
                         .map(prefix -> prefix.replaceFirst("/+$", ""))

@@ -50,7 +50,13 @@ final class ServiceFlags {
                 flag("host-whitelist", NAMES, "", "Host names that HTTP requests without TLS may use; * allows all."),
                 flag("enable-grpc-gateway", BOOL, "true", "Serve the v3 API as JSON over HTTP under /v3/."),
                 flag("enable-v2", BOOL, "true", "Serve etcd's v2 API under /v2/."),
-                flag("enable-console", BOOL, "true", "Serve the web console (/ui/) and /sd/prometheus."));
+                flag("enable-console", BOOL, "true", "Serve the web console under /ui/."),
+                flag("console-read-only", BOOL, "false", "Allow no changes in the web console."),
+                flag(
+                        "enable-prometheus-sd",
+                        BOOL,
+                        "true",
+                        "List the service instances for Prometheus at /sd/prometheus."));
     }
 
     static List<Flag> storage() {

@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -134,9 +136,34 @@ public final class CauseAnalysis {
         };
     }
 
+    /** Returns a problem for each application, and each other user, whose calls lacked a permission. */
+    public List<ClusterProblem> findDeniedCalls(Window window) {
+        Map<String, Long> calls = new TreeMap<>();
+        tableOf(window)
+                .rows(Dimension.USER)
+                .forEach(
+                        (user, row) -> calls.merge(cluster.auth().ownerName(user), row.get(Measure.DENIED), Long::sum));
+        return calls.entrySet().stream()
+                .filter(user -> user.getValue() > 0)
+                .map(user -> ClusterProblem.warning(
+                        ProblemKind.CALLS_DENIED,
+                        Map.of(
+                                "user",
+                                user.getKey(),
+                                "calls",
+                                user.getValue(),
+                                "window",
+                                window.name().toLowerCase(Locale.ROOT))))
+                .toList();
+    }
+
+    private UsageTable tableOf(Window window) {
+        return tables.computeIfAbsent(
+                window, first -> usage.sumOfMembers(window, cluster).table());
+    }
+
     private List<Suspect> findSuspects(Cause cause) {
-        UsageTable table = tables.computeIfAbsent(
-                cause.window(), window -> usage.sumOfMembers(window, cluster).table());
+        UsageTable table = tableOf(cause.window());
         ToDoubleFunction<Usage> amount = row -> (double) row.get(cause.measure());
         ToDoubleFunction<Usage> ofPrefix = cause.measure() == Measure.WATCHES
                 ? row -> amount.applyAsDouble(row) * (double) row.get(Measure.WRITES)

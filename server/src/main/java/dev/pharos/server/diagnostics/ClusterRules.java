@@ -4,6 +4,7 @@ import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.server.diagnostics.ClusterMonitor.MemberStatus;
+import dev.pharos.server.diagnostics.MemberReport.BackupProgress;
 import dev.pharos.server.diagnostics.MemberReport.Health;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -24,6 +26,8 @@ public final class ClusterRules {
 
     /** The number of entries from which a member counts as lagging; under load, the reports differ by fewer. */
     private static final long MAX_LAG = 10_000;
+
+    private static final Duration MAX_BACKUP_LAG = Duration.ofMinutes(5);
 
     private static final long MAX_PERCENT = 80;
 
@@ -84,6 +88,23 @@ public final class ClusterRules {
         return Math.max(0, committed - report.appliedIndex());
     }
 
+    static Optional<BackupProgress> continuousBackup(Map<Long, MemberReport> reports) {
+        return reports.values().stream()
+                .flatMap(report -> Stream.ofNullable(report.health().continuousBackup()))
+                .max(Comparator.comparingLong(BackupProgress::restorableMillis));
+    }
+
+    /** Returns the latest time that a backup of any kind can restore; 0 if no member knows of a backup. */
+    public static long lastBackupMillis(Map<Long, MemberReport> reports) {
+        return reports.values().stream()
+                .mapToLong(report -> report.health().backupMillis())
+                .reduce(
+                        continuousBackup(reports)
+                                .map(BackupProgress::restorableMillis)
+                                .orElse(0L),
+                        Math::max);
+    }
+
     private void warnIf(boolean condition, ProblemKind kind, Map<String, Object> details) {
         if (condition) {
             problems.add(ClusterProblem.warning(kind, details));
@@ -125,6 +146,15 @@ public final class ClusterRules {
         warnIf(unused > MAX_UNUSED_LEASES + 2 * connections, ProblemKind.LEASES_LEAK, Map.of("leases", unused));
 
         // A member without a report may have sent the last backup.
+        continuousBackup(reports)
+                .filter(backup -> all.size() == cluster.members().size())
+                .ifPresent(backup -> {
+                    Duration lag = Duration.ofMillis(cluster.sinceMillis() - backup.restorableMillis());
+                    warnIf(
+                            lag.compareTo(MAX_BACKUP_LAG) > 0,
+                            ProblemKind.BACKUP_BEHIND,
+                            Map.of("minutes", lag.toMinutes()));
+                });
         if (all.size() == cluster.members().size() && all.stream().anyMatch(Health::hasOldData)) {
             long last = all.stream().mapToLong(Health::backupMillis).max().orElse(0);
             Duration age = Duration.ofMillis(cluster.sinceMillis() - last);

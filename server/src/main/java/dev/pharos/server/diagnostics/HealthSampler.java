@@ -78,6 +78,12 @@ final class HealthSampler {
                 member.applied().leases().countWithoutKeys(),
                 metrics.connections().from("clients").open().value(),
                 TimeUnit.SECONDS.toMillis(saveBackupTime()),
+                metrics.disk().restorableUntil.value() == 0
+                        ? null
+                        : new MemberReport.BackupProgress(
+                                TimeUnit.SECONDS.toMillis(
+                                        metrics.disk().restorableUntil.value()),
+                                metrics.disk().backupEncrypted.value() == 1),
                 hasOldData,
                 sampleProgress());
     }

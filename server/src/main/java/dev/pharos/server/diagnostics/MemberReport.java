@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,7 @@ public record MemberReport(
      * @param syncMillis the typical duration of a log write in the last minute; 0 if there were too few writes
      * @param roundTripMillis the typical round-trip times to the other members, by their ids in hexadecimal
      * @param backupMillis when it last sent a backup; 0 if it never has
+     * @param continuousBackup null if no continuous backup has reported to it since its start
      * @param hasOldData whether it has data that is old enough to need a backup
      */
     record Health(
@@ -46,6 +48,7 @@ public record MemberReport(
             long leasesWithoutKeys,
             long connections,
             long backupMillis,
+            @Nullable BackupProgress continuousBackup,
             boolean hasOldData,
             Progress earlier) {
         Health {
@@ -62,6 +65,9 @@ public record MemberReport(
      * @param failedProposals since then
      */
     record Progress(long committedIndex, long appliedIndex, long failedProposals) {}
+
+    /** The latest time that a continuous backup can restore. */
+    record BackupProgress(long restorableMillis, boolean isEncrypted) {}
 
     /** Totals over a period: growth of the store, events that were sent, and rejected calls. */
     record Totals(long seconds, long grownBytes, long revisions, long events, long rejections) {
@@ -81,17 +87,22 @@ public record MemberReport(
      * @param hasOpenPeerPort whether peers need no certificate
      * @param openUrls where other machines can connect as clients without a certificate
      * @param plaintextUrls the client URLs without TLS that other machines can reach
+     * @param unmet the codes of the production requirements that the options do not meet
      */
     record Settings(
             boolean hasOpenPeerPort,
             List<String> openUrls,
             List<String> plaintextUrls,
             List<String> unsafeFlags,
-            List<String> others) {
+            List<String> others,
+            List<String> unmet,
+            long heapBytes) {
         Settings {
             openUrls = List.copyOf(openUrls);
             plaintextUrls = List.copyOf(plaintextUrls);
             unsafeFlags = List.copyOf(unsafeFlags);
+            // Earlier versions do not send it.
+            unmet = Objects.requireNonNullElse(unmet, List.of());
         }
     }
 

@@ -10,6 +10,7 @@ import dev.pharos.kvstore.operations.AutoMaintenance;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.QuotaEnforcer;
 import dev.pharos.raft.core.RaftStatus;
+import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.runtime.process.BuildInfo;
 import dev.pharos.server.config.MemberUrls;
 import dev.pharos.server.config.SecurityOptions;
@@ -60,14 +61,19 @@ public final class MemberReporter implements RequestHandler {
     private volatile MemberReport.@Nullable ShortHistory shortHistory;
 
     public MemberReporter(
-            MemberContext member, ServerOptions options, QuotaEnforcer quota, MemberTls tls, ServerMetrics metrics) {
+            MemberContext member,
+            ServerOptions options,
+            QuotaEnforcer quota,
+            MemberTls tls,
+            ServerMetrics metrics,
+            HeapBudget heap) {
         DataDir dir = DataDir.at(options.member().dataDir(), options.member().walDir());
         this.member = member;
         this.dataDir = dir;
         this.quotaBytes = quota.quotaBytes();
         this.tls = tls;
         this.latencies = metrics.grpc().latencies();
-        this.settings = settingsOf(options, tls);
+        this.settings = settingsOf(options, tls, heap.capacityBytes());
         this.health = new HealthSampler(member, metrics, quota, dir.lastBackup());
         this.lastSample = measure(false);
         metrics.disk().freeBytes.setSource(() -> lastSample.storage().diskFree());
@@ -75,7 +81,7 @@ public final class MemberReporter implements RequestHandler {
         metrics.serverInfo().historySeconds.setSource(() -> historySeconds);
     }
 
-    private static Settings settingsOf(ServerOptions options, MemberTls tls) {
+    private static Settings settingsOf(ServerOptions options, MemberTls tls, long heapBytes) {
         MemberUrls urls = options.member().urls();
         List<ServerUrl> remote = Stream.concat(urls.listenClient().stream(), urls.listenClientHttp().stream())
                 .filter(url -> !url.isUnix() && !url.host().matches("localhost|127\\..*|\\[?::1]?"))
@@ -106,7 +112,9 @@ public final class MemberReporter implements RequestHandler {
                 unsafeFlags,
                 Stream.of(urls, options.raft(), options.storage(), options.service(), Runtime.version())
                         .map(Object::toString)
-                        .toList());
+                        .toList(),
+                ProductionRules.unmetBy(options),
+                heapBytes);
     }
 
     /** Call it when the member has applied its log. */

@@ -19,8 +19,9 @@ public enum ProblemKind {
             "etcdctl member list -w table"),
     MEMBER_UNREACHABLE(
             "Member {member} is unreachable",
-            "Check that the member is running and reachable at {urls}. If it is permanently lost, see “Replace a dead"
-                    + " member” in docs/operate/operations.md.",
+            "Check that the member is running and reachable at {urls}. If it is permanently"
+                    + " lost, or its pod was scaled away, it still"
+                    + " counts toward the quorum until you run: pharos cluster remove {id}",
             "systemctl restart pharos   # on the machine of {member}"),
     MEMBER_NOT_STARTED(
             "Member {member} was added, but has never started",
@@ -94,6 +95,11 @@ public enum ProblemKind {
             "Member {member} rejected {calls} calls in the last minute because of a quota or lack of space",
             "Stop or fix the client, or increase its quota. See the member’s log for the reason.",
             "pharos top --once --sort rejected"),
+    CALLS_DENIED(
+            "{calls} calls of {user} were denied in the last {window}",
+            "The application’s errors name the missing permission, and the audit log names"
+                    + " the keys. Compare them with its permissions:",
+            "pharos apps show {user}"),
     LEASES_LEAK(
             "{leases} leases have no keys",
             "A client is probably granting leases without using or revoking them. Restart or limit that client:",
@@ -114,14 +120,19 @@ public enum ProblemKind {
             "The last backup is {hours} hours old",
             "Take a backup at least once a day, and store it on another machine:",
             "pharos backup --to DIR"),
+    BACKUP_BEHIND(
+            "The continuous backup is {minutes} minutes behind",
+            "Later writes cannot be restored. Check that the backup is running, and"
+                    + " can reach the cluster and its storage.",
+            "journalctl -u pharos-backup   # on the machine of the backup"),
     CERTIFICATE_EXPIRES(
             "A certificate of {member} expires in {days} days ({use})",
             "Replace the certificate file. The member reloads it without a restart.",
-            "grep -i -e cert -e ca_file /etc/default/pharos   # on the machine of {member}; shows the paths"),
+            "pharos cluster renew {member}   # for a cluster from pharos init"),
     CERTIFICATE_EXPIRED(
             "A certificate of {member} has expired ({use})",
             "Replace the certificate file. The member reloads it without a restart.",
-            "grep -i -e cert -e ca_file /etc/default/pharos   # on the machine of {member}; shows the paths"),
+            "pharos cluster renew {member}   # for a cluster from pharos init"),
     PEER_PORT_OPEN(
             "The peer port of {member} does not require a certificate",
             "Anyone who can reach the port can bypass authentication. Use https peer URLs and --peer-trusted-ca-file.",

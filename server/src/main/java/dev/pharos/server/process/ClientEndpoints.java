@@ -27,6 +27,7 @@ import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.server.network.tls.TlsContext;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.process.telemetry.OverloadLog;
+import dev.pharos.wire.internal.LogPosition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,8 @@ public final class ClientEndpoints {
             ResponseMemoryLimiter jsonMemory,
             Predicate<SSLSession> namesUser,
             RequestHandler v2,
-            WebConsole console) {}
+            WebConsole console,
+            RequestHandler logPosition) {}
 
     /**
      * Opens all listeners, or none if one fails.
@@ -99,8 +101,11 @@ public final class ClientEndpoints {
      * does not serve gRPC, so that load-balancing clients keep avoiding this member. {@code pharos doctor} recognizes
      * the response by its Retry-After header.
      */
-    public ListenerGroup openStartupListener(Supplier<String> reason) {
+    public ListenerGroup openStartupListener(Supplier<String> reason, RequestHandler logPosition) {
         RequestHandler unavailable = exchange -> {
+            if (exchange.head().path().equals(LogPosition.PATH)) {
+                return logPosition.handle(exchange);
+            }
             exchange.respond(CompleteHttpResponse.error(503, reason.get()).with("Retry-After", "1"));
             return ExchangeListener.IGNORING;
         };
@@ -138,10 +143,10 @@ public final class ClientEndpoints {
                         options.service().limits().maxTxnOps(),
                         services.jsonMemory()))
                 : Optional.empty();
-        HttpRouter withoutV2 = HttpRouter.forClients(monitoring, gateway, access);
+        HttpRouter withoutV2 =
+                HttpRouter.forClients(monitoring, gateway, access).withPage(LogPosition.PATH, services.logPosition());
         HttpRouter apis = http.v2Api() ? withoutV2.withV2(services.v2()) : withoutV2;
-        HttpRouter router =
-                http.console() ? apis.withConsole(services.console().start(inProcessServer.channel(), gateway)) : apis;
+        HttpRouter router = apis.withConsole(services.console().start(inProcessServer.channel(), gateway));
         List<ServerUrl> clients = options.member().urls().listenClient();
         List<ServerUrl> httpOnly = options.member().urls().listenClientHttp();
         List<ServerUrl> metrics = options.member().urls().listenMetrics();
@@ -190,7 +195,7 @@ public final class ClientEndpoints {
                     .with("traffic", traffic)
                     .with("address", url.address())
                     .write();
-            if (traffic.contains("http") && options.service().http().console() && !url.isUnix()) {
+            if (traffic.contains("http") && options.service().http().console().isEnabled() && !url.isUnix()) {
                 log.info("serving the web console").with("url", url + "/ui/").write();
             }
         }

@@ -92,6 +92,8 @@ class FlagTableTest {
                         "discovery-password-file",
                         "port-offset",
                         "enable-console",
+                        "console-read-only",
+                        "enable-prometheus-sd",
                         "enable-failpoints",
                         "max-connections-per-address",
                         "audit-log",

@@ -44,6 +44,8 @@ final class ClusterRulesTest {
             "hasOldData":false   | "hasOldData":true    | No backup has been taken yet
             0,"hasOldData":false | 1,"hasOldData":true  | The last backup is 71 hours old
             0,"hasOldData":false | 200000000,"hasOldData":true |
+            "backupMillis":0 | "continuousBackup":{"restorableMillis":258840000} | backup is 6 minutes behind
+            "backupMillis":0 | "continuousBackup":{"restorableMillis":258900000} |
             "openUrls":[]        | "openUrls":["http://0.0.0.0:1"] | who can reach m1 at http://0.0.0.0:1 can read
             """)
     void a_report_has_a_problem(String healthy, String changed, String expected) {

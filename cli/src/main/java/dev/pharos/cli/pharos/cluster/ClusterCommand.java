@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 /** A command of {@code pharos cluster}. */
 public final class ClusterCommand implements Command {
     public static final String SUMMARY = """
-            For a cluster on several machines, use status, add, replace, move, remove and renew. Choose the cluster
-            with the --dir from "pharos init", or with its credentials. See docs/operate/production.md.
+            For a cluster on several machines, use status, add, replace, move, remove, renew and recover. Choose the
+            cluster with the --dir from "pharos init", or with its credentials. See docs/operate/production.md.
 
             "start" runs a cluster on this machine. All files are in DIR: a member's data is in DIR/NAME/data,
             its log is DIR/NAME/log, and the files of former members are in DIR/removed.
@@ -210,22 +210,25 @@ public final class ClusterCommand implements Command {
                         BackupCommands.KEY_FILE,
                         BackupCommands.LEASE_WAIT),
                 command(
-                        "recover",
-                        "[NAME...]",
-                        """
+                                "recover",
+                                "[NAME...]",
+                                """
                                 Rebuilds the cluster after a majority of its members is permanently lost
                                 Compares the data of the named members, or of all members, reports which writes may be
                                 lost, and asks for confirmation. Then rebuilds all members from the most complete data.
-                                For a cluster on several machines, run it with --data-dir on a surviving member.
+                                For a cluster on several machines, it names the survivor on which to use --data-dir.
                                 See docs/operate/recovery.md.""",
-                        ClusterOperations::recover,
-                        Flag.string("data-dir", "", "recover the stopped member in this data directory, not DIR"),
-                        Flag.string("wal-dir", "", "WAL directory of that member, if it is separate"),
-                        Flag.string("from", "", "continuous backup to use if it has writes that the members lack"),
-                        BackupCommands.KEY_FILE,
-                        BackupCommands.LEASE_WAIT,
-                        Confirmation.DRY_RUN,
-                        Confirmation.YES));
+                                ClusterOperations::recover,
+                                Flag.string(
+                                        "data-dir", "", "recover the stopped member in this data directory, not DIR"),
+                                Flag.string("wal-dir", "", "WAL directory of that member, if it is separate"),
+                                Flag.string(
+                                        "from", "", "continuous backup to use if it has writes that the members lack"),
+                                BackupCommands.KEY_FILE,
+                                BackupCommands.LEASE_WAIT,
+                                Confirmation.DRY_RUN,
+                                Confirmation.YES)
+                        .orRemotely(RemoteClusterOperations::compareSurvivors));
     }
 
     @Override

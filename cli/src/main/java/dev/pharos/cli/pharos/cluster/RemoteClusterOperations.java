@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 final class RemoteClusterOperations implements AutoCloseable {
     private final RunningCommand command;
     private final Optional<ProductionClusterDirectory> directory;
+    private final ConnectionFlags flags;
     private final ClusterCalls calls;
     private String contact;
 
@@ -33,6 +34,7 @@ final class RemoteClusterOperations implements AutoCloseable {
             RunningCommand command, Optional<ProductionClusterDirectory> directory, ConnectionFlags flags) {
         this.command = command;
         this.directory = directory;
+        this.flags = flags;
         this.contact = flags.members().stream().map(ConnectionFlags.Member::url).collect(Collectors.joining(","));
         this.calls = new ClusterCalls(
                 () -> flags,
@@ -442,6 +444,16 @@ final class RemoteClusterOperations implements AutoCloseable {
         if (CommonFlags.isJsonOutput(command.arguments())) {
             command.out().line(expiries.toString());
         }
+    }
+
+    void compareSurvivors(List<String> names) {
+        if (!names.isEmpty() || command.arguments().isSet("from") || CommonFlags.isJsonOutput(command.arguments())) {
+            throw ExitException.badArguments(
+                    "for a cluster on several machines, first run this command without names, --from and -o json");
+        }
+        SurvivorComparison comparison = new SurvivorComparison(flags);
+        report(comparison.table());
+        report(comparison.plan());
     }
 
     @Override

@@ -9,11 +9,12 @@ import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.ErrorHint;
 import dev.pharos.cli.frame.Flag;
+import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.operate.Diagnosis.Problem;
 import dev.pharos.cli.pharos.operate.Diagnosis.Remedy;
+import dev.pharos.cli.pharos.services.MemberPage;
 import dev.pharos.cli.pharos.services.ServicesContext;
-import dev.pharos.client.TlsOptions;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.client.model.EndpointFailures.Cause;
@@ -22,17 +23,15 @@ import dev.pharos.runtime.process.BuildInfo;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.runtime.text.TerminalText;
+import dev.pharos.wire.internal.GoDuration;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
 import java.nio.channels.Channels;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -41,14 +40,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import javax.net.ssl.HttpsURLConnection;
 
 /** {@code pharos doctor}: what is wrong with a cluster, an agent or a data directory. */
 public final class DoctorCommand implements Command {
     /** Each try waits for a second on the member. */
     private static final int MAX_COMPARISON_TRIES = 180;
 
-    private static final int PROBE_MILLIS = 2000;
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     private static final Remedy START_OTHERS = new Remedy(
             "A member serves clients only when more than half of the members are running and connected. Start the other"
                     + " members. If they are lost permanently, see “Lost quorum” in docs/operate/recovery.md.",
@@ -68,6 +66,7 @@ public final class DoctorCommand implements Command {
                 Checks a cluster, an agent, or the data directory of a stopped member
                 Prints each problem with its cause and the next step, and exits with status 1 if there are problems.
                 Changes nothing. Without --agent or --data-dir, checks the cluster at --endpoints.""",
+                Flag.bool("production", "also check the requirements for production; needs the role root"),
                 Flag.bool("quick", "skip comparing the members' data, which makes each member read its whole store"),
                 Flag.string("agent", "", "check the agent at this address, such as " + AgentCheck.DEFAULT_ADDRESS),
                 Flag.string("data-dir", "", "check this data directory of a stopped member"),
@@ -96,6 +95,9 @@ public final class DoctorCommand implements Command {
         if (walDir.isPresent() && dataDir.isEmpty()) {
             throw ExitException.badArguments("--wal-dir requires --data-dir");
         }
+        if (command.arguments().isTrue("production") && (agent.isPresent() || dataDir.isPresent())) {
+            throw ExitException.badArguments("--production checks a cluster, so omit --agent and --data-dir");
+        }
         try (ServicesContext context = ServicesContext.open(command)) {
             ProgressLine progress = command.progress();
             if (agent.isPresent()) {
@@ -103,7 +105,7 @@ public final class DoctorCommand implements Command {
             }
             dataDir.ifPresent(dir -> new DataDirCheck(DataDir.at(dir, walDir), diagnosis).run(progress));
             if (agent.isEmpty() && dataDir.isEmpty()) {
-                checkCluster(context, command.arguments().isTrue("quick"), wantsBundle, progress);
+                checkCluster(context, command.arguments(), progress);
             }
             progress.clear();
             context.print(() -> diagnosis.toText(true), () -> JSON.toJsonTree(diagnosis));
@@ -117,15 +119,21 @@ public final class DoctorCommand implements Command {
         }
     }
 
-    private void checkCluster(ServicesContext context, boolean isQuick, boolean wantsBundle, ProgressLine progress)
+    private void checkCluster(ServicesContext context, ParsedArguments flags, ProgressLine progress)
             throws InterruptedException {
         ConsolePages pages = new ConsolePages(context);
         String root = context.keys().root();
         try {
-            Map<String, String> parameters = Map.of("folder", root, "quick", isQuick ? "true" : "");
+            Map<String, String> parameters = Map.of(
+                    "folder",
+                    root,
+                    "quick",
+                    flags.isTrue("quick") ? "true" : "",
+                    "production",
+                    flags.isTrue("production") ? "true" : "");
             JsonObject page = awaitComparison(pages.get("doctor", parameters), pages, parameters, progress);
             addFindings(page);
-            if (wantsBundle) {
+            if (flags.isTrue("bundle")) {
                 addFiles(page, pages);
             }
         } catch (CallFailedException failure) {
@@ -156,28 +164,10 @@ public final class DoctorCommand implements Command {
 
     /** A member that has started without a quorum serves only HTTP, with the reason and a Retry-After header. */
     private static Optional<String> askWhyWaiting(Endpoint endpoint, ServicesContext context) {
-        if (endpoint.path().isPresent()) {
-            return Optional.empty();
-        }
-        Optional<TlsOptions> tls = context.tls();
-        boolean isSecure =
-                !endpoint.isPlaintext() && (tls.isPresent() || endpoint.text().startsWith("https"));
         try {
-            var http =
-                    (HttpURLConnection) URI.create((isSecure ? "https://" : "http://") + endpoint.address() + "/health")
-                            .toURL()
-                            .openConnection(Proxy.NO_PROXY);
-            if (http instanceof HttpsURLConnection https && tls.isPresent()) {
-                https.setSSLSocketFactory(tls.get().toClientTls().loadForSockets());
-            }
-            http.setConnectTimeout(PROBE_MILLIS);
-            http.setReadTimeout(PROBE_MILLIS);
-            if (http.getResponseCode() != 503 || http.getHeaderField("Retry-After") == null) {
-                return Optional.empty();
-            }
-            try (InputStream body = http.getErrorStream()) {
-                return Optional.of(body == null ? "" : new String(body.readNBytes(1000), UTF_8).strip());
-            }
+            return Optional.of(MemberPage.fetch(endpoint, "/health", context.tls(), PROBE_TIMEOUT))
+                    .filter(page -> page.status() == 503 && page.isTemporary())
+                    .map(MemberPage::text);
         } catch (IOException silent) {
             return Optional.empty();
         }
@@ -217,6 +207,11 @@ public final class DoctorCommand implements Command {
         diagnosis.checked.add(TerminalText.count(page.get("keys").getAsLong(), "key"));
         if (page.has("services")) {
             diagnosis.checked.add(TerminalText.count(page.get("services").getAsLong(), "service"));
+        }
+        if (page.has("backupAgeSeconds")) {
+            diagnosis.checked.add("the backup, which is "
+                    + GoDuration.format(
+                            Duration.ofSeconds(page.get("backupAgeSeconds").getAsLong())) + " old");
         }
         diagnosis.skipped.addAll(ConsolePages.strings(page, "skipped"));
         for (JsonObject part : ConsolePages.objects(page, "memory")) {

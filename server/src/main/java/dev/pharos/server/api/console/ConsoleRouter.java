@@ -4,6 +4,7 @@ import dev.pharos.server.api.console.ConsoleRouter.ConsoleFiles.StaticFile;
 import dev.pharos.server.api.console.page.PageRenderer;
 import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.api.gateway.JsonGateway;
+import dev.pharos.server.config.ServerOptions.HttpOptions.ConsoleOptions;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
@@ -33,11 +34,14 @@ final class ConsoleRouter implements RequestHandler {
     private static final String API = "api/";
     private static final String GATEWAY = "v3/";
     private final ConsoleFiles files = new ConsoleFiles();
+    private final ConsoleOptions options;
     private final ConsoleSessions sessions;
     private final PageResponder responder;
     private final Optional<JsonGateway> gateway;
 
-    ConsoleRouter(ConsoleSessions sessions, PageResponder responder, Optional<JsonGateway> gateway) {
+    ConsoleRouter(
+            ConsoleOptions options, ConsoleSessions sessions, PageResponder responder, Optional<JsonGateway> gateway) {
+        this.options = options;
         this.sessions = sessions;
         this.responder = responder;
         this.gateway = gateway;
@@ -59,7 +63,10 @@ final class ConsoleRouter implements RequestHandler {
 
     private ExchangeListener route(HttpServerExchange exchange) {
         RequestHead head = exchange.head();
-        if (head.path().equals("/sd/prometheus")) {
+        boolean isPrometheus = head.path().equals("/sd/prometheus");
+        if (!(isPrometheus ? options.servesPrometheus() : options.isEnabled())) {
+            exchange.respond(CompleteHttpResponse.notFound());
+        } else if (isPrometheus) {
             requireMethod(exchange, "GET");
             responder.servePrometheus(exchange, sessions.callerOf(exchange));
         } else if (head.path().startsWith(ROOT)) {
@@ -90,8 +97,9 @@ final class ConsoleRouter implements RequestHandler {
             ConsoleSessions.requireOwnScript(exchange);
             requireMethod(exchange, "POST");
             sessions.addToken(exchange);
-            return gateway.orElseThrow(() ->
-                            new PageException(403, "the console is read-only because of --enable-grpc-gateway=false"))
+            return gateway.orElseThrow(() -> new PageException(
+                            403,
+                            "the console is read-only because of --console-read-only or --enable-grpc-gateway=false"))
                     .begin(exchange, "/" + path);
         }
         requireMethod(exchange, "GET", "HEAD");

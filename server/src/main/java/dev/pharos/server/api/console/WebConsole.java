@@ -7,6 +7,7 @@ import dev.pharos.server.api.console.page.PageRenderer;
 import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.api.gateway.JsonGateway;
 import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.config.ServerOptions.HttpOptions.ConsoleOptions;
 import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.http.ResponseSender;
@@ -57,7 +58,7 @@ public final class WebConsole implements AutoCloseable {
                 pages,
                 sender,
                 context.memory().consoleStreams(),
-                context.options().service().http().jsonGateway());
+                context.options().service().http().console().allowsChanges());
         this.responder = new PageResponder(context, pages, streams, sender);
     }
 
@@ -70,7 +71,8 @@ public final class WebConsole implements AutoCloseable {
      */
     public RequestHandler start(Channel services, Optional<JsonGateway> gateway) {
         ConsoleSessions sessions = new ConsoleSessions(context.sources().member(), context.authenticator(), services);
-        return new ConsoleRouter(sessions, responder, gateway);
+        ConsoleOptions options = context.options().service().http().console();
+        return new ConsoleRouter(options, sessions, responder, gateway.filter(present -> options.allowsChanges()));
     }
 
     /** Returns the service that has the pages for the command line. It works without {@link #start}. */

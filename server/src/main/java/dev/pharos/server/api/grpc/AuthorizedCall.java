@@ -247,6 +247,9 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
     }
 
     void auditWatch(Status status) {
+        if (usage != null) {
+            usage.onWatchEnded(status);
+        }
         if (audit != null) {
             audit.write(status);
         }

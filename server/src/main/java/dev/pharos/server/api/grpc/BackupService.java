@@ -13,7 +13,7 @@ import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -32,13 +32,13 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
     private final Executor readers;
     private final Times times;
     private final AuthHistory accounts;
-    private final LongConsumer onRestorable;
+    private final Consumer<ChangesRequest> onRestorable;
     private final LongConsumer onRead;
 
     /**
      * Creates the service.
      *
-     * @param onRestorable gets the time, in seconds since 1970, up to which a caller's backup can be restored
+     * @param onRestorable gets each request that says up to which time the caller's backup can be restored
      * @param onRead gets the revision after which a caller has read the changes
      */
     public BackupService(
@@ -47,7 +47,7 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
             Executor readers,
             Times times,
             AuthHistory accounts,
-            LongConsumer onRestorable,
+            Consumer<ChangesRequest> onRestorable,
             LongConsumer onRead) {
         this.onRead = onRead;
         this.accounts = accounts;
@@ -75,7 +75,7 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
                 changes.getFrom().getRevision(), changes.getTo().getRevision(), System.currentTimeMillis()));
         changes.getToBuilder().setMillis(timeOfEnd(changes));
         if (request.getRestorableMillis() > 0 && changes.getDiscontinuity().isEmpty()) {
-            onRestorable.accept(TimeUnit.MILLISECONDS.toSeconds(request.getRestorableMillis()));
+            onRestorable.accept(request);
         }
         return changes.build();
     }

@@ -69,7 +69,19 @@ final class CallUsage implements Rpc.Footprint {
         }
     }
 
+    /** A denied watch does not end its stream. */
+    synchronized void onWatchEnded(Status status) {
+        if (status.getCode() == Status.Code.PERMISSION_DENIED) {
+            onClose(status);
+            count();
+        }
+    }
+
     synchronized void onClose(Status status) {
+        if (status.getCode() == Status.Code.PERMISSION_DENIED) {
+            sums.set(Measure.DENIED, 1);
+            isCounted = false;
+        }
         if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
                 || EtcdError.TOO_MANY_REQUESTS.message().equals(status.getDescription())) {
             sums.set(Measure.REJECTED, 1);

@@ -99,6 +99,13 @@ public final class HttpRouter implements RequestHandler {
                 ownHosts, exchange -> handle(exchange, pages.get(exchange.head().path())));
     }
 
+    /** Returns a router with one more page. */
+    public HttpRouter withPage(String path, RequestHandler page) {
+        Map<String, RequestHandler> all = new HashMap<>(pages);
+        all.put(path, page);
+        return new HttpRouter(all, gateway, v2, console, access);
+    }
+
     /** Returns a router that also passes the requests under {@code /v2/} to a handler. */
     public HttpRouter withV2(RequestHandler handler) {
         return new HttpRouter(pages, gateway, Optional.of(handler), console, access);

@@ -26,6 +26,8 @@ public final class DiskMetrics extends MetricRegistry {
     public final Gauge restorableUntil = gauge(
             "pharos_backup_restorable_timestamp_seconds",
             "Latest Unix time that the continuous backup can restore, as reported to this member, or 0.");
+    public final Gauge backupEncrypted = gauge(
+            "pharos_backup_encrypted", "1 if the continuous backup has reported to this member that it is encrypted.");
     public final Histogram snapshotRecordSync =
             histogram("etcd_snap_fsync_duration_seconds", "Time to sync a snapshot's record to disk.", DISK_BUCKETS);
     public final Histogram snapshotRecordSave = histogram(

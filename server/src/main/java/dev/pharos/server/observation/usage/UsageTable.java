@@ -35,7 +35,9 @@ public final class UsageTable {
         UNUSED_LEASES,
         KEYS,
         LIVE_BYTES,
-        HISTORY_BYTES;
+        HISTORY_BYTES,
+        /** Calls that lacked a permission. */
+        DENIED;
 
         /** Returns the name in JSON. */
         public String label() {

@@ -296,15 +296,22 @@ class ConsoleSecurityTest {
     void flags_turn_the_console_or_its_changes_off_and_metrics_urls_never_serve_it(@TempDir Path folder)
             throws Exception {
         try (LocalCluster off = LocalCluster.start(folder.resolve("off"), "--enable-console=false")) {
-            assertThat(List.of("/ui/", "/ui/api/keys", "/sd/prometheus"))
+            assertThat(List.of("/ui/", "/ui/api/keys"))
                     .allMatch(
                             path -> ConsoleClient.at(off.clientUrl()).get(path).statusCode() == 404);
+            assertThat(ConsoleClient.at(off.clientUrl()).get("/sd/prometheus").statusCode())
+                    .isEqualTo(200);
             String metricsUrl = off.newMember(folder.resolve("unused")).clientUrl();
             try (LocalCluster readOnly = LocalCluster.start(
-                    folder.resolve("on"), "--enable-grpc-gateway=false", "--listen-metrics-urls=" + metricsUrl)) {
+                    folder.resolve("on"),
+                    "--console-read-only",
+                    "--enable-prometheus-sd=false",
+                    "--listen-metrics-urls=" + metricsUrl)) {
                 ConsoleClient client = ConsoleClient.at(readOnly.clientUrl()).with(CSRF, "none");
                 assertThat(client.page("keys").has("entries")).isTrue();
-                assertThat(client.send("POST", "/ui/v3/kv/put", PUT).body()).contains("--enable-grpc-gateway=false");
+                assertThat(client.send("POST", "/ui/v3/kv/put", PUT).body()).contains("--console-read-only");
+                assertThat(client.put("key", "value")).isPositive();
+                assertThat(client.get("/sd/prometheus").statusCode()).isEqualTo(404);
                 assertThat(ConsoleClient.at(metricsUrl).get("/health").statusCode())
                         .isEqualTo(200);
                 assertThat(ConsoleClient.at(metricsUrl).get("/ui/").statusCode())

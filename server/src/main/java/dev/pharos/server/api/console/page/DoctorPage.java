@@ -2,15 +2,19 @@ package dev.pharos.server.api.console.page;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
+import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.diagnostics.CauseAnalysis;
 import dev.pharos.server.diagnostics.ClusterMonitor;
 import dev.pharos.server.diagnostics.ClusterProblem;
+import dev.pharos.server.diagnostics.ClusterRules;
 import dev.pharos.server.diagnostics.ClusterSnapshot;
 import dev.pharos.server.diagnostics.ClusterUsage;
 import dev.pharos.server.diagnostics.DataComparison;
 import dev.pharos.server.diagnostics.ProblemKind;
+import dev.pharos.server.diagnostics.ProductionRules;
 import dev.pharos.server.observation.usage.TrafficMeter.Window;
 import dev.pharos.server.observation.usage.UsageTable;
 import dev.pharos.server.observation.usage.UsageTable.Dimension;
@@ -22,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /**
  * The pages of {@code pharos doctor}. They have the overview's problems, with the details filled in. For the role root,
@@ -34,6 +37,10 @@ final class DoctorPage {
     private DoctorPage() {}
 
     static JsonBuilder render(PageRequest first) throws InterruptedException {
+        boolean isProduction = !first.text("production").isEmpty();
+        if (isProduction && !first.viewer().isRoot()) {
+            return TopPage.needsRoot();
+        }
         ClusterMonitor monitor = first.monitor();
         List<ClusterMember> silent = monitor.findSilentMembers();
         PageRequest request = first.renewed();
@@ -62,16 +69,51 @@ final class DoctorPage {
                     .orElse(List.of("the members' data: comparison still running")));
             json.with("isComparing", data.isEmpty());
         }
+        if (isProduction) {
+            skipped.add(ProductionRules.UNCHECKED);
+        }
+        long backupMillis = ClusterRules.lastBackupMillis(ClusterRules.currentReports(cluster, monitor.statuses()));
+        if (backupMillis > 0) {
+            json.with("backupAgeSeconds", Math.max(0, System.currentTimeMillis() - backupMillis) / 1000);
+        }
+        return json.with("problems", describeAll(problems, request, cluster, isProduction))
+                .with("skipped", skipped)
+                .with("memory", describeMemory(request, cluster));
+    }
+
+    /** Describes the problems, and adds those that only the role root may see. */
+    private static List<JsonBuilder> describeAll(
+            List<ClusterProblem> problems, PageRequest request, ClusterSnapshot cluster, boolean isProduction)
+            throws InterruptedException {
+        if (!request.viewer().isRoot()) {
+            return problems.stream()
+                    .map(problem -> describe(problem, Optional.empty()))
+                    .toList();
+        }
         CauseAnalysis analysis = new CauseAnalysis(
                 request.sources().usage(),
                 cluster,
                 RegistryReader.prefixOf(request),
                 !request.viewer().user().isEmpty());
-        Function<ClusterProblem, JsonBuilder> describe =
-                problem -> describe(problem, request.viewer().isRoot() ? analysis.advise(problem) : Optional.empty());
-        return json.with("problems", problems.stream().map(describe).toList())
-                .with("skipped", skipped)
-                .with("memory", describeMemory(request, cluster));
+        List<JsonBuilder> described = new ArrayList<>();
+        problems.forEach(problem -> described.add(describe(problem, analysis.advise(problem))));
+        if (cluster.auth().isEnabled()) {
+            analysis.findDeniedCalls(isProduction ? Window.HOUR : Window.MINUTE)
+                    .forEach(problem -> described.add(describe(problem, Optional.empty())));
+        }
+        if (isProduction) {
+            List<Quota> quotas = request.sources().usage().quotas().stream()
+                    .map(TenantQuotas.QuotaUsage::quota)
+                    .toList();
+            ProductionRules.check(cluster, request.monitor().statuses(), quotas)
+                    .forEach(finding -> described.add(new JsonBuilder()
+                            .with("code", finding.code())
+                            .with("isCritical", false)
+                            .with("title", finding.title())
+                            .with("step", finding.step())
+                            .with("command", finding.command())));
+        }
+        return described;
     }
 
     /** Returns the memory plan of this member, with its current use. */

@@ -239,8 +239,8 @@ export default {
   'Writes fail until a majority of the voting members can reach each other. Start the members that are down. If they are permanently lost, see “Lost quorum” in docs/operate/recovery.md.':
     '在超过半数的投票成员运行且互相连通之前，写入都会失败。请启动已停止的成员。如果它们已无法恢复，请参阅 docs/operate/recovery.md 中的“Lost quorum”。',
   'Member {member} is unreachable': '成员 {member} 不可达',
-  'Check that the member is running and reachable at {urls}. If it is permanently lost, see “Replace a dead member” in docs/operate/operations.md.':
-    '请检查该成员是否在运行，以及 {urls} 是否可达。如果它已无法恢复，请参阅 docs/operate/operations.md 中的“Replace a dead member”。',
+  'Check that the member is running and reachable at {urls}. If it is permanently lost, or its pod was scaled away, it still counts toward the quorum until you run: pharos cluster remove {id}':
+    '请检查该成员是否在运行，以及 {urls} 是否可达。如果它已无法恢复，或其 Pod 已被缩容，它仍会计入法定人数，直到执行：pharos cluster remove {id}',
   'Member {member} was added, but has never started': '成员 {member} 已添加，但从未启动',
   'Start the member at {urls}, or remove it:': '请在 {urls} 启动它，或将其移除：',
   'Member {member} is {entries} entries behind': '成员 {member} 落后 {entries} 条日志',
@@ -462,6 +462,12 @@ export default {
     '成员 {member} 每秒发送 {events} 个事件，平均每次写入 {watchers} 个',
   'Many clients watch a key that changes often. Write the key less often, or limit the writes with a quota:':
     '许多客户端在监听一个频繁变化的键。请降低写入频率，或限制对它的写入：',
+  '{calls} calls of {user} were denied in the last {window}': '{user} 最近有 {calls} 次调用因权限不足被拒绝（{window}）',
+  'The application’s errors name the missing permission, and the audit log names the keys. Compare them with its permissions:':
+    '应用的错误信息会指出缺少的权限，审计日志会记录相关的键。请与该应用的权限对照：',
+  'The continuous backup is {minutes} minutes behind': '持续备份已落后 {minutes} 分钟',
+  'Later writes cannot be restored. Check that the backup is running, and can reach the cluster and its storage.':
+    '之后的写入无法恢复。请检查备份是否在运行，以及它能否连接集群和存储。',
   'No backup has been taken yet': '还没有进行过备份',
   'The last backup is {hours} hours old': '上次备份是在 {hours} 小时前',
   'Take a backup at least once a day, and store it on another machine:': '请至少每天备份一次，并保存到另一台机器上：',
