@@ -15,9 +15,13 @@ persistence:
 # The cluster already exists, so no pod may bootstrap a new cluster.
 clusterState: existing
 
+# Generated secrets would not match the running cluster, so only those that you name are used.
 auth:
+  insecure: true
   existingSecretPasswordKey: etcd-root-password
 
 tls:
+  insecureClients: true
+  insecurePeers: true
   certFilename: cert.pem
   keyFilename: key.pem

@@ -12,15 +12,10 @@ image:
   pullSecrets: []
 
 # Whether members without data may bootstrap a new cluster ("new") or only join an existing cluster ("existing"). With
-# Helm, leave this empty: an installation then bootstraps a cluster unless the members' volumes already exist. With Argo
+# Helm, leave this empty: only an installation may then bootstrap a cluster. With Argo
 # CD or "helm template", set "new" for the first sync, and "existing" as soon as the cluster is running.
 clusterState: ""
 clusterDomain: cluster.local
-
-# Whether a job removes the members beyond replicaCount before an upgrade. With "auto", the job runs if the StatefulSet
-# has more pods than replicaCount, or if Helm cannot look up the StatefulSet. Use "always" after "kubectl scale", and
-# "never" while the cluster has no quorum.
-shrinkJob: auto
 
 service:
   type: ClusterIP
@@ -52,19 +47,30 @@ resources:
 
 # Environment variables for the members. Every server flag can be set this way, and null removes a variable. A PHAROS_
 # variable overrides the ETCD_ variable with the same name.
-env: {}
+env:
+  PHAROS_ENABLE_V2: false
+  PHAROS_REJECT_EMPTY_PASSWORDS: true
+  PHAROS_FEATURE_GATES: InitialCorruptCheck=true,CompactHashCheck=true
+  PHAROS_CORRUPT_CHECK_TIME: 1h
 
 auth:
-  # The name of a secret with the password of the user root. If set, a job creates that user and enables authentication.
+  # The name of a secret with the password of the user root. By default, the chart generates it. If the secret also
+  # has the entry backup-password, the backups run as the user backup instead of root.
   existingSecret: ""
   existingSecretPasswordKey: password
+  # Runs without authentication, unless existingSecret is set.
+  insecure: false
 
 tls:
   # The names of secrets that contain a certificate, its key and the CA certificate. docs/operate/kubernetes.md lists
-  # the host names that the certificates must include.
+  # the host names that the certificates must include. By default, the chart generates both secrets.
   clientSecret: ""
   peerSecret: ""
-  # Allows an installation without peerSecret. Any process that can reach port 2380 can then take control of the
+  # Further host names for the generated certificate of the client port, such as the name of a load balancer.
+  aliases: []
+  # Serves clients without TLS, unless clientSecret is set. Passwords then cross the network in plain text.
+  insecureClients: false
+  # Runs without peer TLS, unless peerSecret is set. Any process that can reach port 2380 can then take control of the
   # cluster, even if authentication is enabled.
   insecurePeers: false
   # Whether clients must present a certificate.
@@ -114,8 +120,10 @@ continuousBackup:
   retention: 7d
   snapshotInterval: 6h
 
-# Bootstraps a single-member cluster from a snapshot file in a PersistentVolumeClaim, or from the continuous backup.
+# Makes "helm install" restore a snapshot file in a PersistentVolumeClaim, or the continuous backup.
 restore:
+  # A new name for each restore, such as the date. It prevents a later installation from repeating the restore.
+  id: ""
   claim: ""
   file: ""
   fromContinuousBackup: false

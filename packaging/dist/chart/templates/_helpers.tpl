@@ -25,12 +25,25 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ include "pharos.fullname" . }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
+{{/* The names of the given or generated secrets. Each is empty if its protection is turned off. */}}
+{{- define "pharos.authSecret" -}}
+{{ .Values.auth.existingSecret | default (ternary "" (printf "%s-auth" (include "pharos.fullname" .)) .Values.auth.insecure) }}
+{{- end }}
+
+{{- define "pharos.clientSecret" -}}
+{{ .Values.tls.clientSecret | default (ternary "" (printf "%s-client-tls" (include "pharos.fullname" .)) .Values.tls.insecureClients) }}
+{{- end }}
+
+{{- define "pharos.peerSecret" -}}
+{{ .Values.tls.peerSecret | default (ternary "" (printf "%s-peer-tls" (include "pharos.fullname" .)) .Values.tls.insecurePeers) }}
+{{- end }}
+
 {{- define "pharos.clientScheme" -}}
-{{ if .Values.tls.clientSecret }}https{{ else }}http{{ end }}
+{{ if include "pharos.clientSecret" . }}https{{ else }}http{{ end }}
 {{- end }}
 
 {{- define "pharos.peerScheme" -}}
-{{ if .Values.tls.peerSecret }}https{{ else }}http{{ end }}
+{{ if include "pharos.peerSecret" . }}https{{ else }}http{{ end }}
 {{- end }}
 
 {{/* A script from the scripts directory, as a container's command. Kubernetes would expand $(NAME) and $$ in it. */}}
@@ -56,11 +69,57 @@ nodeSelector: {{ toJson .Values.nodeSelector }}
 tolerations: {{ toJson .Values.tolerations }}
 {{- end }}
 
-{{- define "pharos.rootPassword" -}}
-valueFrom:
-  secretKeyRef:
-    name: {{ .Values.auth.existingSecret }}
-    key: {{ .Values.auth.existingSecretPasswordKey }}
+{{- define "pharos.dataClaim" -}}
+accessModes: [ReadWriteOnce]
+{{- with .Values.persistence.storageClass }}
+storageClassName: {{ . }}
+{{- end }}
+resources:
+  requests:
+    storage: {{ .Values.persistence.size }}
+{{- end }}
+
+{{/* With these variables, mounts and volumes, etcdctl and pharos work in a container without further flags. */}}
+{{- define "pharos.clientEnv" -}}
+- {name: ETCDCTL_DIAL_TIMEOUT, value: 10s}
+{{- if include "pharos.authSecret" . }}
+- {name: ETCDCTL_USER, value: root}
+- {name: ETCDCTL_PASSWORD_FILE, value: /etc/pharos/auth/{{ .Values.auth.existingSecretPasswordKey }}}
+- {name: BACKUP_PASSWORD_FILE, value: /etc/pharos/auth/backup-password}
+{{- end }}
+{{- if include "pharos.clientSecret" . }}
+- {name: ETCDCTL_CACERT, value: /etc/pharos/client/{{ .Values.tls.caFilename }}}
+{{- end }}
+{{- if .Values.tls.clientCertAuth }}
+- {name: ETCDCTL_CERT, value: /etc/pharos/client/{{ .Values.tls.certFilename }}}
+- {name: ETCDCTL_KEY, value: /etc/pharos/client/{{ .Values.tls.keyFilename }}}
+{{- end }}
+{{- end }}
+
+{{- define "pharos.clientMounts" -}}
+- {name: tmp, mountPath: /tmp}
+{{- if include "pharos.authSecret" . }}
+- {name: auth, mountPath: /etc/pharos/auth, readOnly: true}
+{{- end }}
+{{- if include "pharos.clientSecret" . }}
+- {name: client-tls, mountPath: /etc/pharos/client, readOnly: true}
+{{- end }}
+{{- end }}
+
+{{/* Takes the root context, and "script". From a generated secret, backups get only their own password. */}}
+{{- define "pharos.clientVolumes" -}}
+- {name: tmp, emptyDir: {}}
+{{- with include "pharos.authSecret" .root }}
+- name: auth
+  secret:
+    secretName: {{ . }}
+    {{- if and (has $.script (list "backup" "snapshot")) (not $.root.Values.auth.existingSecret) }}
+    items: [{key: backup-password, path: backup-password}]
+    {{- end }}
+{{- end }}
+{{- with include "pharos.clientSecret" .root }}
+- {name: client-tls, secret: {secretName: {{ . }}}}
+{{- end }}
 {{- end }}
 
 {{/* The variables with which a script reaches the continuous backup. */}}
@@ -97,7 +156,8 @@ containers:
       requests: {cpu: 10m, memory: 256Mi}
       limits: {memory: 512Mi}
     env:
-      - {name: MEMBERS, value: {{ join "," $endpoints | quote }}}
+      - {name: HOOK, value: {{ $.hook | default "" | quote }}}
+      - {name: ETCDCTL_ENDPOINTS, value: {{ join "," $endpoints | quote }}}
       - {name: MEMBER_COUNT, value: {{ .Values.replicaCount | quote }}}
       - {name: MEMBER_PREFIX, value: {{ printf "%s-" $name | quote }}}
       - {name: MEMBER_DOMAIN, value: {{ include "pharos.domain" . | quote }}}
@@ -110,21 +170,9 @@ containers:
       - {name: RETENTION, value: {{ .Values.continuousBackup.retention | default "7d" | quote }}}
       - {name: SNAPSHOT_INTERVAL, value: {{ .Values.continuousBackup.snapshotInterval | default "6h" | quote }}}
       {{- end }}
-      {{- if .Values.auth.existingSecret }}
-      - {name: ETCDCTL_USER, value: root}
-      - name: ETCDCTL_PASSWORD
-        {{- include "pharos.rootPassword" . | nindent 8 }}
-      {{- end }}
-      {{- if .Values.tls.clientSecret }}
-      - {name: ETCDCTL_CACERT, value: /etc/pharos/client/{{ .Values.tls.caFilename }}}
-      - {name: ETCDCTL_CERT, value: /etc/pharos/client/{{ .Values.tls.certFilename }}}
-      - {name: ETCDCTL_KEY, value: /etc/pharos/client/{{ .Values.tls.keyFilename }}}
-      {{- end }}
+      {{- include "pharos.clientEnv" . | nindent 6 }}
     volumeMounts:
-      - {name: tmp, mountPath: /tmp}
-      {{- if .Values.tls.clientSecret }}
-      - {name: client-tls, mountPath: /etc/pharos/client, readOnly: true}
-      {{- end }}
+      {{- include "pharos.clientMounts" . | nindent 6 }}
       {{- if eq $script "snapshot" }}
       - {name: snapshots, mountPath: /snapshots}
       {{- end }}
@@ -132,12 +180,9 @@ containers:
       - {name: backup-key, mountPath: /etc/pharos/backup, readOnly: true}
       {{- end }}
 volumes:
-  - {name: tmp, emptyDir: {}}
+  {{- include "pharos.clientVolumes" $ | nindent 2 }}
   {{- if and (eq $script "backup") .Values.continuousBackup.encryptionSecret }}
   - {name: backup-key, secret: {secretName: {{ .Values.continuousBackup.encryptionSecret }}}}
-  {{- end }}
-  {{- if .Values.tls.clientSecret }}
-  - {name: client-tls, secret: {secretName: {{ .Values.tls.clientSecret }}}}
   {{- end }}
   {{- if eq $script "snapshot" }}
   - name: snapshots

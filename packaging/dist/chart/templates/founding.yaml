@@ -1,26 +1,15 @@
 {{- /*
-Members may bootstrap a cluster only while the ConfigMap NAME-founding exists. Later, a member without data that cannot
-reach another member must wait. Otherwise it would return under its old identity, without its log and its votes.
+Members may found a cluster only while the ConfigMap NAME-founding exists. Even then, all founders must confirm that
+none of them has run before. The ConfigMap matters if all of them lose their volumes, because they must then wait for a
+restore instead of serving an empty store. During a restore, it tells the members to set their old data aside instead.
 
-A hook creates the ConfigMap before an installation, unless volumes of an earlier installation exist. When the cluster
-is running, a second hook of the same name replaces the ConfigMap and is deleted. After a failed installation, an
-upgrade performs this last step. An installation that does not bootstrap a cluster deletes the ConfigMap, because an
-earlier, failed installation may have left it behind.
+A hook creates the ConfigMap before an installation. When all members serve, a second hook of the same name replaces the
+ConfigMap and is deleted. After a failed installation, an upgrade performs this last step.
 
 With clusterState, the user sets the state in NAME-members instead. This is for tools that cannot run these hooks.
 */}}
 {{- $name := include "pharos.fullname" . }}
-{{- $hasVolumes := false }}
-{{- range $i := until 7 }}
-{{- $hasVolumes = or $hasVolumes (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $name $i)) }}
-{{- end }}
-{{- $founds := and .Release.IsInstall (not .Values.clusterState) (not $hasVolumes) }}
-{{- $restores := and .Release.IsInstall .Values.restore.claim }}
-{{- if and $restores (eq .Values.clusterState "existing") }}
-{{- fail "the snapshot would be ignored, because clusterState is existing; restore with --set clusterState= (empty), or unset restore.claim" }}
-{{- else if and $restores $hasVolumes }}
-{{- fail (printf "the snapshot would be ignored, because volumes of an earlier cluster exist; delete all PersistentVolumeClaims data-%s-N, or unset restore.claim to keep that cluster" $name) }}
-{{- end }}
+{{- $founds := and .Release.IsInstall (not .Values.clusterState) }}
 {{- if .Release.IsInstall }}
 ---
 apiVersion: v1
@@ -32,7 +21,11 @@ metadata:
 {{- if $founds }}
     helm.sh/hook-delete-policy: before-hook-creation
 data:
+  {{- if .Values.restore.id }}
+  RESTORE_ID: {{ .Values.restore.id | quote }}
+  {{- else }}
   PHAROS_INITIAL_CLUSTER_STATE: new
+  {{- end }}
 {{- else }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}

@@ -1,36 +1,22 @@
 {{- $name := include "pharos.fullname" . }}
-{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- /* Run the job only if it may be needed: it requires a quorum, and must not block an upgrade that repairs the cluster. */}}
-{{- $mayShrink := or (not $running) (gt (int $running.spec.replicas) (int .Values.replicaCount)) }}
-{{- $isUpgrade := or .Release.IsUpgrade (eq .Values.clusterState "existing") }}
-{{- if or (eq .Values.shrinkJob "always") (and (eq .Values.shrinkJob "auto") $isUpgrade $mayShrink) }}
+{{- /* Argo CD runs these hooks even before its first sync, when there is no cluster yet. */}}
+{{- if or .Release.IsUpgrade (ne .Values.clusterState "new") }}
+{{- range $hook := list "pre-upgrade" "pre-rollback" }}
 ---
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ $name }}-shrink
+  name: {{ $name }}-{{ $hook }}
   annotations:
-    helm.sh/hook: pre-upgrade
+    helm.sh/hook: {{ $hook }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
 spec:
-  backoffLimit: 3
+  backoffLimit: 0
+  activeDeadlineSeconds: 280
   template:
-    spec: {{- include "pharos.jobPod" (dict "root" . "script" "shrink") | nindent 6 }}
+    spec: {{- include "pharos.jobPod" (dict "root" $ "script" "prepare" "hook" $hook) | nindent 6 }}
 {{- end }}
-{{- if .Values.auth.existingSecret }}
----
-apiVersion: batch/v1
-kind: Job
-metadata:
-  name: {{ $name }}-enable-auth
-  annotations:
-    helm.sh/hook: post-install,post-upgrade
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-spec:
-  # The job fails until the cluster is running.
-  backoffLimit: 10
-  template:
-    spec: {{- include "pharos.jobPod" (dict "root" . "script" "enable-auth") | nindent 6 }}
 {{- end }}
 {{- if .Values.snapshots.enabled }}
 ---

@@ -11,5 +11,6 @@ metadata:
   labels: {{- include "pharos.labels" . | nindent 4 }}
 data:
   PHAROS_INITIAL_CLUSTER: {{ join "," $members | quote }}
-  PHAROS_INITIAL_CLUSTER_STATE: {{ ternary "new" "existing" (and .Release.IsInstall (eq .Values.clusterState "new")) }}
+  PHAROS_INITIAL_CLUSTER_STATE: {{ .Values.clusterState | default "existing" }}
+  INSTALLED_RESTORE: {{ .Values.restore.id | quote }}
   PHAROS_INITIAL_CLUSTER_TOKEN: {{ printf "%s.%s" $name .Release.Namespace | quote }}

@@ -18,12 +18,15 @@ env:
   - {name: PHAROS_LISTEN_METRICS_URLS, value: "http://0.0.0.0:2381"}
   - {name: PHAROS_ADVERTISE_CLIENT_URLS, value: "{{ $client }}://{{ $host }}:2379"}
   - {name: PHAROS_INITIAL_ADVERTISE_PEER_URLS, value: "{{ $peer }}://{{ $host }}:2380"}
-  {{- if .Values.auth.existingSecret }}
+  - {name: ETCDCTL_ENDPOINTS, value: "{{ $client }}://{{ $host }}:2379"}
+  {{- include "pharos.clientEnv" . | nindent 2 }}
+  {{- if include "pharos.authSecret" . }}
+  - {name: PHAROS_BOOTSTRAP_FILE, value: /tmp/bootstrap}
+  {{- /* A member logs in to join only if its peers run etcd, or do not use TLS. */}}
   - {name: PHAROS_DISCOVERY_USER, value: root}
-  - name: PHAROS_DISCOVERY_PASSWORD
-    {{- include "pharos.rootPassword" . | nindent 4 }}
+  - {name: PHAROS_DISCOVERY_PASSWORD_FILE, value: /etc/pharos/auth/{{ .Values.auth.existingSecretPasswordKey }}}
   {{- end }}
-  {{- if $tls.clientSecret }}
+  {{- if include "pharos.clientSecret" . }}
   - {name: PHAROS_CERT_FILE, value: /etc/pharos/client/{{ $tls.certFilename }}}
   - {name: PHAROS_KEY_FILE, value: /etc/pharos/client/{{ $tls.keyFilename }}}
   - {name: PHAROS_DISCOVERY_CACERT, value: /etc/pharos/client/{{ $tls.caFilename }}}
@@ -34,11 +37,18 @@ env:
   - {name: PHAROS_CLIENT_CERT_AUTH, value: "true"}
   {{- end }}
   {{- end }}
-  {{- if $tls.peerSecret }}
+  {{- if include "pharos.peerSecret" . }}
   - {name: PHAROS_PEER_CERT_FILE, value: /etc/pharos/peer/{{ $tls.certFilename }}}
   - {name: PHAROS_PEER_KEY_FILE, value: /etc/pharos/peer/{{ $tls.keyFilename }}}
   - {name: PHAROS_PEER_TRUSTED_CA_FILE, value: /etc/pharos/peer/{{ $tls.caFilename }}}
   - {name: PHAROS_PEER_CLIENT_CERT_AUTH, value: "true"}
+  {{- if not $tls.peerSecret }}
+  {{- /* The generated CA has signed only the members' certificate, so their addresses need no check. */}}
+  - {name: PHAROS_PEER_SKIP_CLIENT_SAN_VERIFICATION, value: "true"}
+  {{- end }}
+  {{- end }}
+  {{- if not (hasKey .Values.env "PHAROS_AUDIT_LOG") }}
+  - {name: PHAROS_AUDIT_LOG, value: {{ .Values.persistence.mountPath }}/audit.log}
   {{- end }}
   {{- range $variable, $value := .Values.env }}
   {{- if not (kindIs "invalid" $value) }}
@@ -48,11 +58,7 @@ env:
   {{- end }}
 {{- end }}
 
-{{- if not (or .Values.tls.peerSecret .Values.tls.insecurePeers) }}
-{{- fail "without peer TLS, any process that can reach the peer port can take control of the cluster; set tls.peerSecret (see docs/operate/kubernetes.md), or tls.insecurePeers=true for a trial or a cluster that already runs without peer TLS" }}
-{{- end }}
 {{- if and .Values.tls.clientCertAuth (not .Values.tls.clientSecret) }}{{ fail "tls.clientCertAuth requires tls.clientSecret" }}{{ end }}
-{{- if and .Release.IsInstall .Values.restore.file (not .Values.restore.claim) }}{{ fail "restore.file requires restore.claim" }}{{ end }}
 {{- $name := include "pharos.fullname" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -91,31 +97,9 @@ spec:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, podAffinityTerm: {{ toJson $apart }}}]
       {{- end }}
-      {{- if or .Values.restore.claim .Values.restore.fromContinuousBackup }}
-      initContainers:
-        - name: restore
-          {{- include "pharos.container" . | nindent 10 }}
-          command: {{ include "pharos.script" (dict "root" . "script" "restore") }}
-          resources: {{ toJson .Values.resources }}
-          {{- include "pharos.memberEnv" . | nindent 10 }}
-            - {name: MOMENT, value: {{ .Values.restore.to | default "" | quote }}}
-            - {name: LEASE_WAIT, value: {{ .Values.restore.leaseWait | default "60s" | quote }}}
-            {{- if .Values.restore.claim }}
-            - {name: BACKUP, value: "/snapshots/{{ required "restore.claim requires restore.file" .Values.restore.file }}"}
-            {{- else }}
-            {{- include "pharos.backupEnv" . | nindent 12 }}
-            {{- end }}
-          volumeMounts:
-            - {name: data, mountPath: {{ .Values.persistence.mountPath }}}
-            - {name: tmp, mountPath: /tmp}
-            {{- if .Values.restore.claim }}
-            - {name: snapshots, mountPath: /snapshots, readOnly: true}
-            {{- else if .Values.continuousBackup.encryptionSecret }}
-            - {name: backup-key, mountPath: /etc/pharos/backup, readOnly: true}
-            {{- end }}
-      {{- end }}
       containers:
         - name: pharos
+          command: {{ include "pharos.script" (dict "root" . "script" "start") }}
           {{- include "pharos.container" . | nindent 10 }}
           resources: {{ toJson .Values.resources }}
           {{- include "pharos.memberEnv" . | nindent 10 }}
@@ -142,27 +126,15 @@ spec:
             timeoutSeconds: 5
           volumeMounts:
             - {name: data, mountPath: {{ .Values.persistence.mountPath }}}
-            - {name: tmp, mountPath: /tmp}
-            {{- if .Values.tls.clientSecret }}
-            - {name: client-tls, mountPath: /etc/pharos/client, readOnly: true}
-            {{- end }}
-            {{- if .Values.tls.peerSecret }}
+            {{- include "pharos.clientMounts" . | nindent 12 }}
+            {{- if include "pharos.peerSecret" . }}
             - {name: peer-tls, mountPath: /etc/pharos/peer, readOnly: true}
             {{- end }}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
-        - {name: tmp, emptyDir: {}}
-        {{- with .Values.tls.clientSecret }}
-        - {name: client-tls, secret: {secretName: {{ . }}}}
-        {{- end }}
-        {{- with .Values.tls.peerSecret }}
+        {{- include "pharos.clientVolumes" (dict "root" . "script" "start") | nindent 8 }}
+        {{- with include "pharos.peerSecret" . }}
         - {name: peer-tls, secret: {secretName: {{ . }}}}
-        {{- end }}
-        {{- with .Values.restore.claim }}
-        - {name: snapshots, persistentVolumeClaim: {claimName: {{ . }}, readOnly: true}}
-        {{- end }}
-        {{- if and .Values.restore.fromContinuousBackup .Values.continuousBackup.encryptionSecret }}
-        - {name: backup-key, secret: {secretName: {{ .Values.continuousBackup.encryptionSecret }}}}
         {{- end }}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:
@@ -170,11 +142,4 @@ spec:
       kind: PersistentVolumeClaim
       metadata:
         name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.persistence.storageClass }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .Values.persistence.size }}
+      spec: {{- include "pharos.dataClaim" . | nindent 8 }}

@@ -2,14 +2,14 @@ package dev.pharos.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,10 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs what the chart renders, in the order in which Helm and Kubernetes would. */
 @Timeout(600)
 class ChartTest {
-    private static final String PEER_TLS = "--set=tls.peerSecret=tls";
-    private static final String SECURE =
-            "--set=auth.existingSecret=root,tls.clientSecret=tls,tls.peerSecret=tls,tls.clientCertAuth=true,"
-                    + "snapshots.enabled=true,snapshots.keep=1";
+    private static final String SNAPSHOTS = "--set=snapshots.enabled=true,snapshots.keep=1";
 
     @TempDir
     private Path folder;
@@ -35,76 +32,63 @@ class ChartTest {
 
     @Test
     void the_chart_is_valid_and_has_the_version_of_the_build() throws IOException, InterruptedException {
-        Packages.run("helm", "lint", "--strict", "chart", PEER_TLS);
-        Packages.run("helm", "lint", "--strict", "chart", PEER_TLS, "--values=chart/values-bitnami.yaml");
-        assertThat(Packages.run(
-                        "helm", "template", "chart", PEER_TLS, "--set-json=env.PHAROS_QUOTA_BACKEND_BYTES=8000000000"))
+        Packages.run("helm", "lint", "--strict", "chart");
+        Packages.run("helm", "lint", "--strict", "chart", "--values=chart/values-bitnami.yaml");
+        assertThat(Packages.run("helm", "template", "chart", "--set-json=env.PHAROS_QUOTA_BACKEND_BYTES=8000000000"))
                 .contains("image: \"pharos:" + Packages.VERSION + "\"", "\"8000000000\"", "kind: PodDisruptionBudget");
-        assertThat(Packages.run("helm", "template", "chart", PEER_TLS, "--no-hooks"))
+        assertThat(Packages.run("helm", "template", "chart", "--no-hooks"))
                 .as("what stays after the installation")
                 .doesNotContain("STATE: new");
-        assertThat(Packages.run("helm", "template", "chart", PEER_TLS, "--set=clusterState=new"))
+        assertThat(Packages.run("helm", "template", "chart", "--set=clusterState=new"))
                 .as("for tools that keep only one hook of each name")
                 .containsOnlyOnce("STATE: new")
                 .containsOnlyOnce("hook: pre-install")
                 .doesNotContain("post-install");
-        assertThat(Packages.run("helm", "template", "chart", PEER_TLS, "--set=clusterState=new", "--is-upgrade"))
-                .doesNotContain("STATE: new");
+
         assertThatThrownBy(() -> Packages.run(
                         "helm",
                         "template",
                         "chart",
-                        PEER_TLS,
-                        "--set=clusterState=existing,restore.claim=a,restore.file=b",
+                        "--set=clusterState=existing,restore.id=a",
                         "--set=restore.fromContinuousBackup=true,continuousBackup.enabled=true,"
                                 + "continuousBackup.to=s3://a,"
                                 + "continuousBackup.existingSecret=b,continuousBackup.encryptionSecret=c"))
-                .hasMessageContaining("the snapshot would be ignored");
+                .hasMessageContaining("a restore needs Helm's hooks");
     }
 
     @Test
     void the_peer_port_is_protected_unless_the_values_say_otherwise() throws IOException, InterruptedException {
-        assertThatThrownBy(() -> Packages.run("helm", "template", "chart")).hasMessageContaining("set tls.peerSecret");
+        assertThat(Packages.run("helm", "template", "chart"))
+                .contains("PHAROS_PEER_CLIENT_CERT_AUTH")
+                .doesNotContain("COMPACTION");
         assertThat(Packages.run("helm", "template", "chart", "--set=tls.insecurePeers=true"))
                 .containsSubsequence("kind: NetworkPolicy", "[{port: 2380}]", "from:", "podSelector:");
-        assertThat(Packages.run("helm", "template", "chart", PEER_TLS, "--set=networkPolicy.enabled=false"))
+        assertThat(Packages.run("helm", "template", "chart", "--set=networkPolicy.enabled=false"))
                 .doesNotContain("kind: NetworkPolicy");
     }
 
     @Test
     void only_the_own_namespace_reaches_the_client_port_unless_the_values_name_others()
             throws IOException, InterruptedException {
-        assertThat(Packages.run("helm", "template", "chart", PEER_TLS))
+        assertThat(Packages.run("helm", "template", "chart"))
                 .containsSubsequence("{port: 2381}]", "from:", "- podSelector: {}", "[{port: 2380}]");
         String others = "--set=networkPolicy.clientsFrom[0].ipBlock.cidr=10.0.0.0/8";
-        assertThat(Packages.run("helm", "template", "chart", PEER_TLS, others))
+        assertThat(Packages.run("helm", "template", "chart", others))
                 .containsSubsequence("{port: 2381}]", "- podSelector: {}", "cidr: 10.0.0.0/8", "[{port: 2380}]");
     }
 
     @Test
     void monitoring_brings_the_rules_and_the_dashboards() throws IOException, InterruptedException {
         String values = "--set=monitoring.enabled=true,monitoring.docsUrl=https://wiki,monitoring.labels.team=a";
-        assertThat(Packages.run("helm", "template", "chart", PEER_TLS, values))
+        assertThat(Packages.run("helm", "template", "chart", values))
                 .contains("kind: PodMonitor", "team: a", "{{ $labels.instance }} has no leader", "pharos-cluster.json:")
                 .contains("https://wiki/operate/monitoring.md#pharosnoleader");
-        assertThat(Packages.run("helm", "template", "chart", PEER_TLS)).doesNotContain("monitoring.coreos.com");
+        assertThat(Packages.run("helm", "template", "chart")).doesNotContain("monitoring.coreos.com");
     }
 
     @Test
     void no_job_passes_the_password_as_an_argument() throws IOException, InterruptedException {
-        assertThat(Packages.run("helm", "template", "chart", SECURE)).doesNotContain("password=");
-    }
-
-    private static String secureEtcdctl(PodRunner pods, int pod, String command)
-            throws IOException, InterruptedException {
-        List<String> arguments = new ArrayList<>(List.of(
-                "--endpoints=https://" + pods.host(pod) + ":2379",
-                "--cacert=/etc/pharos/client/ca.crt",
-                "--cert=/etc/pharos/client/tls.crt",
-                "--key=/etc/pharos/client/tls.key",
-                "--user=root:" + PodRunner.PASSWORD));
-        arguments.addAll(List.of(command.split(" ", -1)));
-        return pods.etcdctl(arguments.toArray(String[]::new));
+        assertThat(Packages.run("helm", "template", "chart", SNAPSHOTS)).doesNotContain("password=");
     }
 
     private static void createCertificate(PodRunner pods) throws IOException, InterruptedException {
@@ -118,48 +102,80 @@ class ChartTest {
     }
 
     @Test
-    void a_secure_cluster_grows_shrinks_and_is_restored() throws Exception {
+    void a_cluster_with_given_secrets_grows_without_a_login_and_a_rollback_shrinks_it() throws Exception {
         Packages.requireNamespaces();
+        String given =
+                "--set=auth.existingSecret=root,tls.clientSecret=tls,tls.peerSecret=tls,tls.clientCertAuth=true," + "env.PHAROS_DISCOVERY_USER=nobody";
         try (PodRunner pods = new PodRunner(folder, "pharos")) {
             createCertificate(pods);
-            pods.render(SECURE, "--set=replicaCount=1");
+            Files.writeString(pods.volume("root").resolve("password"), PodRunner.PASSWORD + "\n");
+            pods.render(given, "--set=replicaCount=1");
             pods.start(0);
             pods.runJob("-await-cluster");
-            pods.runJob("-enable-auth");
-            secureEtcdctl(pods, 0, "put key kept");
 
-            pods.render(SECURE, "--is-upgrade");
+            pods.render(given, "--is-upgrade");
+            pods.runJob("-pre-upgrade");
             pods.start(1);
             pods.start(2);
             pods.awaitReady(1);
             pods.awaitReady(2);
-            assertThat(secureEtcdctl(pods, 2, "auth status")).contains("true");
-            assertThat(secureEtcdctl(pods, 2, "member list").lines())
-                    .hasSize(3)
-                    .allMatch(line -> line.endsWith("false"));
+            assertThat(pods.exec(2, "etcdctl member list").lines()).hasSize(3).allMatch(line -> line.endsWith("false"));
 
+            pods.render(given, "--set=replicaCount=1");
+            pods.runJob("-pre-rollback");
+            pods.kill(1);
+            pods.kill(2);
+            pods.exec(0, "etcdctl put key value");
+        }
+    }
+
+    private static void install(PodRunner pods) throws IOException, InterruptedException {
+        for (int pod = 0; pod < 3; pod++) {
+            pods.start(pod);
+        }
+        pods.runJob("-await-cluster");
+    }
+
+    @Test
+    void the_default_cluster_is_secure_refuses_a_risky_upgrade_and_is_restored_in_one_step() throws Exception {
+        Packages.requireNamespaces();
+        try (PodRunner pods = new PodRunner(folder, "pharos")) {
+            pods.render(SNAPSHOTS);
+            install(pods);
+            assertThat(pods.exec(0, "ETCDCTL_USER= etcdctl user add early:x || true"))
+                    .contains("user name is empty");
+            assertThat(pods.exec(0, "pharos apps add orders --out /tmp/orders; cat /tmp/orders"))
+                    .contains(pods.host(2), "BEGIN CERTIFICATE");
+            await().atMost(Duration.ofMinutes(2))
+                    .untilAsserted(() -> assertThat(pods.exec(0, "pharos doctor --production || true"))
+                            .contains("No continuous backup")
+                            .endsWith("1 problem."));
+            pods.exec(0, "etcdctl put key kept");
             Path old = Files.createFile(pods.volume("pharos-snapshots").resolve("pharos-20000101T000000Z.db"));
             pods.runJob("-snapshot");
             assertThat(old).doesNotExist();
+            pods.exec(0, "etcdctl put key overwritten");
 
-            pods.render(SECURE, "--is-upgrade", "--set=replicaCount=1");
-            pods.runJob("-shrink");
-            pods.kill(1);
+            pods.render(SNAPSHOTS, "--is-upgrade");
             pods.kill(2);
-            secureEtcdctl(pods, 0, "put key overwritten");
+            assertThatThrownBy(() -> pods.runJob("-pre-upgrade"))
+                    .hasMessageFindingMatch("pharos-2 is down.*member remove \\p{XDigit}+");
+            Files.move(pods.volume("data-pharos-2"), folder.resolve("lost"));
+            pods.start(2);
+            pods.awaitReady(2);
+            pods.runJob("-pre-upgrade");
 
-            pods.kill(0);
-            Files.move(pods.volume("data-0"), folder.resolve("lost"));
-            String snapshot = pods.volume("pharos-snapshots").toFile().list()[0];
-            pods.render(
-                    SECURE,
-                    "--set=replicaCount=1,restore.leaseWait=0s",
-                    "--set=restore.claim=pharos-snapshots,restore.file=" + snapshot);
-            pods.start(0);
-            pods.awaitReady(0);
-            pods.runJob("-enable-auth");
-            assertThat(secureEtcdctl(pods, 0, "get key --print-value-only")).isEqualTo("kept");
-            assertThat(secureEtcdctl(pods, 0, "get key --write-out=json")).containsPattern("\"revision\":[0-9]{16}");
+            IntStream.range(0, 3).forEach(pods::kill);
+            pods.render("--set=restore.id=first,restore.leaseWait=0s,restore.claim=pharos-snapshots,restore.file="
+                    + pods.volume("pharos-snapshots").toFile().list()[0]);
+            pods.runJob("-restore");
+            install(pods);
+            assertThat(pods.exec(2, "etcdctl get key --print-value-only")).isEqualTo("kept");
+            assertThat(pods.exec(0, "etcdctl get key --write-out=json")).containsPattern("\"revision\":[0-9]{16}");
+            assertThat(pods.volume("data-pharos-1").resolve("data.before-first/member"))
+                    .exists();
+            assertThatThrownBy(() -> pods.runJob("-restore"))
+                    .hasMessageContaining("restore first has already been done");
         }
     }
 
@@ -181,7 +197,7 @@ class ChartTest {
                         pods.hosts().toString(),
                         EtcdProcess.program().toString(),
                         "--name=etcd-" + pod,
-                        "--data-dir=" + pods.volume("data-" + pod).resolve("data"),
+                        "--data-dir=" + pods.volume("data-etcd-" + pod).resolve("data"),
                         "--listen-client-urls=http://" + pods.address(pod) + ":2379",
                         "--listen-peer-urls=http://" + pods.address(pod) + ":2380",
                         "--advertise-client-urls=http://" + pods.host(pod)
@@ -211,10 +227,9 @@ class ChartTest {
             pods.etcdctl(first, "user", "add", "root:" + PodRunner.PASSWORD);
             pods.etcdctl(first, "auth", "enable");
             String root = "--user=root:" + PodRunner.PASSWORD;
-            pods.render(
-                    "--is-upgrade",
-                    "--values=chart/values-bitnami.yaml",
-                    "--set=auth.existingSecret=root,tls.insecurePeers=true");
+            pods.render("--is-upgrade", "--values=chart/values-bitnami.yaml", "--set=auth.existingSecret=root");
+            Files.writeString(pods.volume("root").resolve("etcd-root-password"), PodRunner.PASSWORD);
+            pods.runJob("-pre-upgrade");
 
             for (int pod = 2; pod >= 0; pod--) {
                 pods.kill(pod);
@@ -227,7 +242,8 @@ class ChartTest {
                             .split("\n+", -1))
                     .containsExactly("from-0", "from-1", "from-2", "from-etcd");
             assertThat(pods.etcdctl(first, root, "member", "list").lines()).hasSize(3);
-            assertThat(pods.volume("data-0").resolve("data/member/snap/db")).exists();
+            assertThat(pods.volume("data-etcd-0").resolve("data/member/snap/db"))
+                    .exists();
         }
     }
 }

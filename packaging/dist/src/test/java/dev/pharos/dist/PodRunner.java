@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,8 @@ final class PodRunner implements AutoCloseable {
         this.folder = folder;
         this.name = name;
         this.searchPath = Packages.searchPath(Packages.unpackImage(folder));
-        for (String mountPoint : List.of("snapshots", "bitnami/etcd", "etc/pharos/client", "etc/pharos/peer")) {
+        for (String mountPoint :
+                List.of("snapshots", "bitnami/etcd", "etc/pharos/client", "etc/pharos/peer", "etc/pharos/auth")) {
             Files.createDirectories(folder.resolve("root").resolve(mountPoint));
         }
         Files.write(
@@ -73,6 +75,17 @@ final class PodRunner implements AutoCloseable {
                 "helm", "template", name, Packages.file("-chart.tgz").toString(), "--namespace=test");
         helm.command().addAll(List.of(options));
         manifests = Packages.parse(Packages.run(helm));
+        for (Object secret : manifests) {
+            if ("Secret".equals(at(secret, "kind"))) {
+                for (Map.Entry<?, ?> entry : ((Map<?, ?>) at(secret, "data")).entrySet()) {
+                    Path file = volume((String) at(secret, "metadata", "name")).resolve((String) entry.getKey());
+                    // In a cluster, the chart looks up an existing secret.
+                    if (!Files.exists(file)) {
+                        Files.write(file, Base64.getDecoder().decode((String) entry.getValue()));
+                    }
+                }
+            }
+        }
     }
 
     Object manifest(String kind, String suffix) {
@@ -84,10 +97,16 @@ final class PodRunner implements AutoCloseable {
 
     void start(int pod) throws IOException, InterruptedException {
         Object spec = at(manifest("StatefulSet", ""), "spec", "template", "spec");
-        for (Object container : listAt(spec, "initContainers")) {
-            Packages.run(command(spec, container, pod));
-        }
+
         adopt(pod, command(spec, at(spec, "containers", 0), pod));
+    }
+
+    /** Runs shell commands with the variables and the files of a pod, as {@code kubectl exec} does. */
+    String exec(int pod, String commands) throws IOException, InterruptedException {
+        Object spec = at(manifest("StatefulSet", ""), "spec", "template", "spec");
+        Map<Object, Object> container = new HashMap<>((Map<?, ?>) at(spec, "containers", 0));
+        container.put("command", List.of("/bin/sh", "-ec", commands));
+        return Packages.run(command(spec, container, pod)).strip();
     }
 
     /** Starts any program in the place of a pod. */
@@ -129,8 +148,7 @@ final class PodRunner implements AutoCloseable {
 
     /** Runs etcdctl in the image, without TLS and users unless the arguments ask for them. */
     String etcdctl(String... arguments) throws IOException, InterruptedException {
-        ProcessBuilder command =
-                container(List.of(volume("tls") + ":/etc/pharos/client"), Map.of(), List.of("etcdctl"));
+        ProcessBuilder command = container(List.of(), Map.of(), List.of("etcdctl"));
         command.command().addAll(List.of(arguments));
         return Packages.run(command).strip();
     }
@@ -140,11 +158,10 @@ final class PodRunner implements AutoCloseable {
         for (Object mount : listAt(container, "volumeMounts")) {
             mounts.add(volume(source(spec, at(mount, "name"), pod)) + ":" + at(mount, "mountPath"));
         }
-        List<?> command = listAt(container, "command");
-        return container(mounts, environment(container, pod), command.isEmpty() ? List.of("/entrypoint") : command);
+        return container(mounts, environment(container, pod), listAt(container, "command"));
     }
 
-    private static String source(Object spec, Object volumeName, int pod) {
+    private String source(Object spec, Object volumeName, int pod) {
         return listAt(spec, "volumes").stream()
                 .filter(volume -> volumeName.equals(at(volume, "name")))
                 .flatMap(volume ->
@@ -152,7 +169,7 @@ final class PodRunner implements AutoCloseable {
                 .filter(Objects::nonNull)
                 .map(String::valueOf)
                 .findFirst()
-                .orElse(volumeName + "-" + pod);
+                .orElse(volumeName + "-" + name + "-" + pod);
     }
 
     private Map<String, String> environment(Object container, int pod) {
@@ -167,9 +184,8 @@ final class PodRunner implements AutoCloseable {
                             .forEach((key, value) -> variables.put((String) key, (String) value)));
         }
         for (Object variable : listAt(container, "env")) {
-            String value = at(variable, "valueFrom", "secretKeyRef") != null
-                    ? PASSWORD
-                    : at(variable, "valueFrom", "fieldRef") != null ? "$(PHAROS_NAME)" : (String) at(variable, "value");
+            String value =
+                    at(variable, "valueFrom", "fieldRef") != null ? "$(PHAROS_NAME)" : (String) at(variable, "value");
             // As in Kubernetes, a value may refer to an earlier variable.
             variables.put(
                     (String) at(variable, "name"),
