@@ -14,8 +14,9 @@ mount -t tmpfs -o mode=755 none etc
 cp -a /etc/. etc 2>/dev/null || true
 mkdir -p etc/pharos-backup etc/default
 mount --bind etc /etc
+mount -t tmpfs none /var/cache
 
-for n in 1 2 3 4 6 9; do
+for n in 1 2 3 4 5 6 9; do
     machine=$MACHINES/10.0.0.$n
     mkdir -p "$machine/lib" "$machine/default"
     cp "$UNITS/pharos.default" "$machine/default/pharos"
@@ -41,6 +42,7 @@ systemctl() {
     fi
     [[ $1 != stop && $1 != disable ]] || return 0
     set -a
+    eval "$(sed -n 's/^Environment=//p' "$UNITS/$unit.service")"
     # shellcheck disable=SC1090
     . "/etc/default/$unit"
     mkdir -p "/var/lib/$(sed -n 's/^StateDirectory=//p' "$UNITS/$unit.service")"
