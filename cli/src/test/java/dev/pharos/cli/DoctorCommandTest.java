@@ -224,7 +224,7 @@ final class DoctorCommandTest {
             site.addApplication("orders", "");
             assertThatThrownBy(() -> site.connect("legacy", 1).kv().put("foreign", "1"))
                     .hasMessageContaining("permission denied");
-            site.connect("legacy", 1).watch(WatchOptions.key("foreign"), events -> {});
+            site.connect("legacy", 1).watch(WatchOptions.key("foreign").fromRevision(1), events -> {});
             site.succeed("backup --once --to " + folder.resolve("backup"));
 
             Await.until(() -> site.run("doctor --production")

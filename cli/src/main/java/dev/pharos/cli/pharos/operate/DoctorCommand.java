@@ -24,6 +24,7 @@ import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.runtime.text.TerminalText;
 import dev.pharos.wire.internal.GoDuration;
+import io.grpc.Status;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.file.FileAlreadyExistsException;
@@ -138,7 +139,8 @@ public final class DoctorCommand implements Command {
             }
         } catch (CallFailedException failure) {
             String reasons = ErrorHint.of(failure).replaceFirst("^Hint: ", "");
-            if (!failure.isTransient() || failure.endpointFailures().has(Cause.CERTIFICATE)) {
+            boolean hasResponded = !failure.isTransient() || failure.code() == Status.Code.INTERNAL;
+            if (hasResponded || failure.endpointFailures().has(Cause.CERTIFICATE)) {
                 throw failure;
             }
             List<String> waiting = context.client().endpoints().stream()

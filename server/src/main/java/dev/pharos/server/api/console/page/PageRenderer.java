@@ -28,7 +28,7 @@ public final class PageRenderer {
     /** The parameters of all pages. Others are ignored. */
     public static final Set<String> PARAMETERS = Set.of(
             ("revision time folder filter service port prefix from key version text values lease proxy generation user"
-                            + " address window sort quick exact only after application")
+                            + " address window sort quick production exact only after application")
                     .split(" "));
 
     /** The page that is requested with a POST, and the parameter in which it gets the body. */
