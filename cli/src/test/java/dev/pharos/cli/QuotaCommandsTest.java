@@ -340,7 +340,8 @@ final class QuotaCommandsTest {
             assertThat(row.get("historyBytes").getAsInt()).isBetween(200_000, 200_200);
         }
         assertThat(site.succeed("top --once --window hour --sort bytesWritten --limit 1"))
-                .containsPattern("USER .*\nreports +3 +3 +293KiB ")
+                // The user's calls include those with which its clients follow the members.
+                .containsPattern("USER .*\nreports +\\d+ +3 +293KiB ")
                 .containsPattern("PREFIX .*\njobs/ +3 +3 +293KiB .* 1 +97.7KiB +195.4KiB\n$");
     }
 

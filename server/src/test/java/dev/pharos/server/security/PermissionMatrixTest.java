@@ -63,6 +63,8 @@ class PermissionMatrixTest {
             LeaseTimeToLive      | r p      | ID: 1 keys: true
             LeaseLeases          |          |
             MemberList           | n r w p  |
+            WatchMembers         | n r w p  |
+            Identify             | - n r w p|
             Status               | n r w p  |
             Alarm                | n r w p  |
             Alarm                |          | action: DEACTIVATE alarm: NOSPACE

@@ -23,6 +23,7 @@ import dev.pharos.wire.proto.pharospb.ConsoleGrpc;
 import dev.pharos.wire.proto.pharospb.ConsumersGrpc;
 import dev.pharos.wire.proto.pharospb.CountersGrpc;
 import dev.pharos.wire.proto.pharospb.InstancesGrpc;
+import dev.pharos.wire.proto.pharospb.MembersGrpc;
 import dev.pharos.wire.proto.pharospb.QueuesGrpc;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
@@ -72,6 +73,7 @@ record UserClient(Channel channel, String token) {
                         ConsumersGrpc.getServiceDescriptor(),
                         InstancesGrpc.getServiceDescriptor(),
                         ConsoleGrpc.getServiceDescriptor(),
+                        MembersGrpc.getServiceDescriptor(),
                         BackupsGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .forEach(
