@@ -10,6 +10,7 @@ import dev.pharos.cli.etcd.Etcdctl;
 import dev.pharos.cli.frame.ProcessContext;
 import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.CredentialsFile;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Kv;
 import dev.pharos.client.kv.Put;
@@ -153,6 +154,26 @@ final class AppsCommandsTest {
         Await.until(() -> data.snapshot().size() == 1);
         assertThat(lock.isHeld()).isTrue();
         assertThat(run("quota list").out()).doesNotContain("no effect");
+    }
+
+    @Test
+    void a_rotation_replaces_the_addresses_of_former_members_but_not_a_load_balancer() throws Exception {
+        Path file = fileOf("mobile");
+        succeed("apps add mobile --out " + file);
+        CredentialsFile issued = CredentialsFile.read(file);
+        Files.writeString(
+                file,
+                Files.readString(file)
+                        .replace(issued.value("endpoints").orElseThrow(), "http://127.0.0.1:1")
+                        .replaceFirst("cluster=.*", "cluster=1234"));
+
+        succeed("apps rotate mobile --out " + file);
+        assertThat(CredentialsFile.read(file).endpoints()).isEqualTo(issued.endpoints());
+        assertThat(CredentialsFile.read(file).value("cluster")).isEqualTo(issued.value("cluster"));
+
+        Files.writeString(file, Files.readString(file).replaceFirst("endpoints=.*", "endpoints=http://balancer:1"));
+        assertThat(run("apps rotate mobile --out " + file).err()).contains("keeps its endpoints");
+        assertThat(CredentialsFile.read(file).value("endpoints")).hasValue("http://balancer:1");
     }
 
     @Test

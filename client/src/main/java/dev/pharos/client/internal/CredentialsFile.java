@@ -24,7 +24,7 @@ public record CredentialsFile(Map<String, String> values) {
     private static final String PEM = "-----BEGIN ";
     private static final List<String> PATHS = List.of("cacert", "cert", "key");
     private static final List<String> FIELDS =
-            List.of("application", "cluster", "endpoints", "user", "password", "cacert", "cert", "key");
+            List.of("application", "cluster", "endpoints", "members", "user", "password", "cacert", "cert", "key");
 
     /**
      * Reads a file.

@@ -44,12 +44,11 @@ record CredentialsIssuer(RunningCommand command, ServicesContext cluster, Applic
 
     /**
      * Returns the step that adds a user. The step replaces a file only if it holds valid credentials of the same
-     * application, and then keeps its other fields.
+     * application, and then keeps its other fields, except for outdated facts about the cluster.
      */
     Step plan(String name, Path file) {
         MemberListResponse members = members();
-        Map<String, String> fields =
-                new HashMap<>(Map.of("application", name, "cluster", idOf(members), "endpoints", endpointsOf(members)));
+        Map<String, String> fields = new HashMap<>(Map.of("application", name, "endpoints", endpointsOf(members)));
         Optional<Path> authorities = cluster.tls().flatMap(TlsOptions::caCertificates);
         if (Files.exists(file)) {
             fields.putAll(requireCurrent(name, file).values());
@@ -58,10 +57,18 @@ record CredentialsIssuer(RunningCommand command, ServicesContext cluster, Applic
                         + " logs in with a certificate, so there is no password to rotate; replace"
                         + " the certificate by one with the same CN");
             }
-            ServicesContext.optionalString(command, ENDPOINTS.name())
-                    .ifPresent(given -> fields.put("endpoints", given));
+            fields.put(
+                    "endpoints",
+                    ServicesContext.optionalString(command, ENDPOINTS.name())
+                            .orElseGet(() -> updatedEndpoints(new CredentialsFile(fields), members)));
             authorities =
                     fields.remove("cacert", file.toAbsolutePath().toString()) ? Optional.of(file) : Optional.empty();
+        }
+        fields.put("cluster", idOf(members));
+        fields.remove("members");
+        String advertised = String.join(",", advertisedUrls(members));
+        if (advertised.equals(fields.get("endpoints"))) {
+            fields.put("members", advertised);
         }
         if (!Files.isWritable(file.toAbsolutePath().resolveSibling("."))) {
             throw new IllegalStateException("cannot write " + file + ": its directory is missing or not writable");
@@ -172,19 +179,47 @@ record CredentialsIssuer(RunningCommand command, ServicesContext cluster, Applic
         return ServicesContext.optionalString(command, ENDPOINTS.name()).orElseGet(() -> {
             List<Endpoint> used = cluster.client().endpoints();
             List<String> urls = used.stream().map(this::urlOf).sorted().toList();
-            String scheme = urls.get(0).substring(0, urls.get(0).indexOf(':') + 1);
-            List<String> advertised = members.getMembersList().stream()
-                    .filter(member -> !member.getIsLearner())
-                    .flatMap(member -> member.getClientURLsList().stream())
-                    .filter(url -> url.startsWith(scheme))
-                    .sorted()
-                    .toList();
+            List<String> advertised = advertisedUrls(members);
             boolean isBetter = advertised.containsAll(urls)
                     || (!advertised.isEmpty()
                             && urls.stream().allMatch(CredentialsIssuer::isLocal)
                             && advertised.stream().noneMatch(CredentialsIssuer::isLocal));
             return String.join(",", isBetter ? advertised : urls);
         });
+    }
+
+    /**
+     * The field {@code members} repeats endpoints that were taken from the member list. Other endpoints were chosen by
+     * an operator, and may be the only ones that the application can reach.
+     */
+    private String updatedEndpoints(CredentialsFile old, MemberListResponse members) {
+        String endpoints = old.value("endpoints").orElseThrow();
+        String advertised = String.join(",", advertisedUrls(members));
+        if (advertised.isEmpty() || advertised.equals(endpoints)) {
+            return endpoints;
+        }
+        if (old.value("members").equals(Optional.of(endpoints))) {
+            return advertised;
+        }
+        cluster.warn("the file keeps its endpoints " + endpoints + "; to use the members instead, add --"
+                + ENDPOINTS.name() + " " + advertised);
+        return endpoints;
+    }
+
+    /** Returns the URLs of the voting members that have the same scheme as this command's connection. */
+    private List<String> advertisedUrls(MemberListResponse members) {
+        String used = cluster.client().endpoints().stream()
+                .map(this::urlOf)
+                .sorted()
+                .findFirst()
+                .orElseThrow();
+        String scheme = used.substring(0, used.indexOf(':') + 1);
+        return members.getMembersList().stream()
+                .filter(member -> !member.getIsLearner())
+                .flatMap(member -> member.getClientURLsList().stream())
+                .filter(url -> url.startsWith(scheme))
+                .sorted()
+                .toList();
     }
 
     private String urlOf(Endpoint endpoint) {

@@ -125,6 +125,7 @@ record ProductionClusterDirectory(Path root) {
                 + createLogin(adminCredentials(), login);
         if (backupUrl.isPresent()) {
             login.putAll(Map.of("application", BACKUP, "user", new ApplicationKeys(BACKUP).user(1)));
+            login.put("members", endpointsOf(members));
             users += BACKUP + "=" + createLogin(backupCredentials(), login);
             write(backup().resolve("encryption.key"), NewPassword.random() + NewPassword.random() + "\n");
             write(backup().resolve("environment"), resource("backup.env").replace("@URL@", backupUrl.get()));
