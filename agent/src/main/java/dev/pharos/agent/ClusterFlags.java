@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -20,9 +21,10 @@ final class ClusterFlags {
     @Option(
             names = "--endpoints-auto-sync-interval",
             paramLabel = "TIME",
-            defaultValue = "30s",
-            description = "0s keeps the agent from following the members to new addresses; other values have no effect")
-    Duration syncInterval = Duration.ZERO;
+            description = "0s keeps the agent from following the members; any other time makes it follow them even"
+                    + " from a DNS alias or a load balancer")
+    @Nullable
+    Duration syncInterval;
 
     @Option(
             names = "--dial-keepalive-time",
@@ -56,14 +58,18 @@ final class ClusterFlags {
     }
 
     private Client connect(String urls, int maxBytes) {
-        return values(common)
+        Client client = values(common)
                 .with("discovery-srv", "")
                 .with("endpoints", urls)
                 .builder()
                 .keepAlive(pingInterval, pingTimeout)
                 .maxResponseBytes(maxBytes)
-                .followMembers(!syncInterval.isZero())
+                .followMembers(!Duration.ZERO.equals(syncInterval))
                 .build();
+        if (syncInterval != null) {
+            client.rpc().channel().bypassProxies();
+        }
+        return client;
     }
 
     /** Creates a client for forwarded calls, which may carry passwords and tokens even if the agent has no user. */

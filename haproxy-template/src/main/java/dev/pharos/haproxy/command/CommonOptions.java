@@ -35,7 +35,14 @@ final class CommonOptions {
     Duration timeout = Duration.ofSeconds(30);
 
     Client connect() {
-        return ConnectionFlags.of(connection.given(), System.getenv()).builder().build();
+        Client client = ConnectionFlags.of(connection.given(), System.getenv())
+                .builder()
+                .build();
+        if (registry.clusterPort != null) {
+            // HAProxy is the load balancer of the members, so it needs their own addresses.
+            client.rpc().channel().bypassProxies();
+        }
+        return client;
     }
 
     TemplateRenderer renderer() {

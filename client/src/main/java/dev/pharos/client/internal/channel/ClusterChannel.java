@@ -209,6 +209,11 @@ public final class ClusterChannel implements AutoCloseable {
         created.configure(options.endpoints(), cluster).run();
     }
 
+    /** Follows the members even from a DNS alias, a load balancer or a proxy. Call it before the first call. */
+    public void bypassProxies() {
+        tracker.ifPresent(MemberTracker::bypassProxies);
+    }
+
     private CompletableFuture<Status> verify(GrpcConnection connection) {
         return tracker.map(present -> present.verify(connection))
                 .orElseGet(() -> CompletableFuture.completedFuture(Status.OK));

@@ -166,6 +166,7 @@ final class GrpcConnection implements MemberConnection {
         if (earlier != null) {
             return earlier;
         }
+        // gRPC keeps each callback until the state changes, and a rejected connection is verified again and again.
         if (isWatchingState.compareAndSet(false, true)) {
             channel.notifyWhenStateChanged(ConnectivityState.READY, () -> {
                 isWatchingState.set(false);
@@ -186,6 +187,13 @@ final class GrpcConnection implements MemberConnection {
     /** Requires another verification before the next call. Calls in progress continue. */
     void forgetVerification() {
         verification.set(null);
+    }
+
+    /** Closes a connection that only {@link #probe} has used. */
+    void disconnectIfUnused() {
+        if (verification.get() == null && channel.getState(false) == ConnectivityState.READY) {
+            channel.enterIdle();
+        }
     }
 
     /** Sends a request without a token, even if the connection has not been verified. */

@@ -23,6 +23,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +49,9 @@ final class MemberTracker {
     /** How often etcd is asked, which does not announce changes, and how long the tracker waits after a rejection. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(30);
 
+    /** How long an endpoint that does not respond can delay the first connection of a client that knows no ID. */
+    private static final Duration VOTE_TIMEOUT = Duration.ofMillis(500);
+
     private static final MemberListRequest LIST =
             MemberListRequest.newBuilder().setLinearizable(true).build();
 
@@ -68,6 +72,8 @@ final class MemberTracker {
 
     /** The latest list has shown that the client is connected through a load balancer or a proxy. */
     private boolean isIndirect;
+
+    private volatile boolean bypassesProxies;
 
     /** The latest login that another cluster has rejected. Servers throttle clients that repeat it. */
     private @Nullable RejectedLogin rejectedLogin;
@@ -108,6 +114,11 @@ final class MemberTracker {
         };
     }
 
+    /** Follows the members even if no configured endpoint is one of them. Any thread may call it. */
+    void bypassProxies() {
+        bypassesProxies = true;
+    }
+
     /** Returns the endpoints of the current members; empty if the client does not follow them. */
     List<Endpoint> members() {
         return known.endpoints();
@@ -129,8 +140,11 @@ final class MemberTracker {
     }
 
     private CompletableFuture<Status> verifyCluster(GrpcConnection connection) {
-        if (known.clusterId() == 0 || (!hasIssuedLogin && channel.endpoints().size() == 1)) {
+        if (!hasIssuedLogin && channel.endpoints().size() == 1) {
             return completedFuture(Status.OK);
+        }
+        if (known.clusterId() == 0) {
+            return isIndirect ? completedFuture(Status.OK) : verifyMajority(connection);
         }
         // During an outage, an agent cannot ask its cluster, but it still serves cached keys.
         return identify(connection)
@@ -142,6 +156,39 @@ final class MemberTracker {
                 .thenComposeAsync(
                         id -> id == known.clusterId() ? completedFuture(Status.OK) : verifySuccessor(connection, id),
                         channel.eventLoop());
+    }
+
+    /** A client that knows no ID chooses the cluster of most of its endpoints, because one of them may be outdated. */
+    private CompletableFuture<Status> verifyMajority(GrpcConnection connection) {
+        List<CompletableFuture<Long>> votes = channel.activeEndpoint().members().stream()
+                .filter(other -> other != connection)
+                .map(MemberTracker::voteOf)
+                .toList();
+        return identify(connection)
+                .exceptionally(silent -> 0L)
+                .thenCompose(own -> own == 0
+                        ? completedFuture(Status.OK)
+                        : CompletableFuture.allOf(votes.toArray(CompletableFuture<?>[]::new))
+                                .completeOnTimeout(null, VOTE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                                .thenApply(done -> countVotes(own, votes)));
+    }
+
+    private static CompletableFuture<Long> voteOf(GrpcConnection other) {
+        return identify(other).handle((id, failure) -> {
+            other.disconnectIfUnused();
+            return failure == null ? id : 0L;
+        });
+    }
+
+    private static Status countVotes(long own, List<CompletableFuture<Long>> votes) {
+        List<Long> others = votes.stream()
+                .map(vote -> vote.getNow(0L))
+                .filter(id -> id != 0)
+                .toList();
+        return 2 * (1 + Collections.frequency(others, own)) > 1 + others.size()
+                ? Status.OK
+                : Status.UNAVAILABLE.withDescription("belongs to the cluster " + Long.toHexString(own)
+                        + ", but other endpoints do not - configure only the members of one cluster");
     }
 
     /** Returns the ID of the server's cluster, or zero for an etcd member or a proxy that does not reveal it. */
@@ -348,8 +395,7 @@ final class MemberTracker {
             backoff.reset();
             KnownMembers listed = KnownMembers.of(list, configured).filter(channel::isSecureEnough);
             GrpcConnection source = channel.activeEndpoint().active().orElse(null);
-            isIndirect = Stream.concat(configured.stream(), members().stream()).noneMatch(listed::contains)
-                    || configured.stream().allMatch(endpoint -> KnownMembers.isShared(endpoint, list));
+            isIndirect = !bypassesProxies && !hasDirectEndpoint(listed, list);
             if (!isIndirect) {
                 adopt(listed, source);
                 return;
@@ -359,6 +405,11 @@ final class MemberTracker {
             if (source == null || configured.contains(source.endpoint()) || listed.contains(source.endpoint())) {
                 adopt(new KnownMembers(hasIssuedLogin ? known.clusterId() : 0, List.of()), source);
             }
+        }
+
+        private boolean hasDirectEndpoint(KnownMembers listed, MemberListResponse list) {
+            return Stream.concat(configured.stream(), members().stream()).anyMatch(listed::contains)
+                    && !configured.stream().allMatch(endpoint -> KnownMembers.isShared(endpoint, list));
         }
 
         @Override

@@ -160,6 +160,35 @@ final class MemberTrackerTest {
     }
 
     @Test
+    void a_port_forward_is_bypassed_on_request() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(directory.resolve("remote"));
+                FaultInjectingProxy forward = FaultInjectingProxy.forServer(cluster.endpoint());
+                Client client = builder(forward.endpoint()).build()) {
+            client.rpc().channel().bypassProxies();
+            client.kv().put("a", "1");
+            awaitSaved(cluster.clientUrl());
+        }
+    }
+
+    @Test
+    void a_new_client_chooses_the_cluster_of_most_endpoints() throws Exception {
+        try (LocalCluster cluster = startTwo();
+                LocalCluster other = LocalCluster.start(directory.resolve("other"));
+                Client writer = builder(cluster.clientUrl()).build()) {
+            writer.kv().put("kept", "1");
+            // Each client ranks the endpoints at random.
+            for (int attempt = 0; attempt < 20; attempt++) {
+                try (Client client = builder(
+                                cluster.clientUrl(), cluster.member(1).clientUrl(), other.clientUrl())
+                        .cacheDirectory(Optional.empty())
+                        .build()) {
+                    assertThat(client.kv().get("kept")).isPresent();
+                }
+            }
+        }
+    }
+
+    @Test
     void a_client_with_tls_ignores_members_without_it() throws IOException {
         remember("https://a:1", "http://b:1", "https://c:1");
         try (Client client = builder("https://a:1").build()) {
