@@ -33,7 +33,7 @@ final class CompatibilityFlags {
     @Option(
             names = "--state-key-file",
             paramLabel = "FILE",
-            description = "key that encrypts the tokens of saved Consul registrations (default: DATA-DIR/state.key)")
+            description = "key that encrypts the saved Consul registrations (default: DATA-DIR/state.key)")
     @Nullable
     Path stateKeyFile;
 

@@ -1,6 +1,7 @@
 package dev.pharos.agent;
 
 import static dev.pharos.agent.TestAgent.await;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.embedded.LocalCluster;
@@ -157,10 +158,10 @@ final class RegistrationOwnersTest {
                                 + "'Interval':'1s'}");
         running.close();
         try (Stream<Path> files =
-                Files.find(folder, 4, (file, attributes) -> file.toString().endsWith(".json"))) {
+                Files.find(folder, 4, (file, attributes) -> file.toString().endsWith(".enc"))) {
             assertThat(files)
                     .isNotEmpty()
-                    .allSatisfy(file -> assertThat(file).content().doesNotContain("secret"));
+                    .allSatisfy(file -> assertThat(file).content(ISO_8859_1).doesNotContain("secret", "127.0.0.8"));
         }
         running = TestAgent.in(folder)
                 .start(

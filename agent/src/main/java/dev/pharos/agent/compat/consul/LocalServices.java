@@ -96,7 +96,7 @@ public final class LocalServices implements AutoCloseable {
      *
      * @param zone the default zone of services
      * @param directory holds the saved registrations
-     * @param keyFile encrypts their tokens
+     * @param keyFile encrypts them
      */
     public record Location(String node, String address, String site, String zone, Path directory, Path keyFile) {}
 
@@ -193,10 +193,12 @@ public final class LocalServices implements AutoCloseable {
         }
     }
 
+    private static final String SUFFIX = ".json.enc";
+
     private final Node node;
     private final Location location;
     private final CheckPolicy policy;
-    private final TokenCipher cipher;
+    private final RegistrationCipher cipher;
     private final DiscoveryKeys keys;
     private final PublishedInstances published;
     private final ScheduledThreadPoolExecutor thread =
@@ -223,12 +225,12 @@ public final class LocalServices implements AutoCloseable {
         this.node = new Node(location.node(), location.address(), location.site());
         this.location = location;
         this.policy = policy;
-        this.cipher = new TokenCipher(location.keyFile());
+        this.cipher = new RegistrationCipher(location.keyFile());
         this.keys = clients.keys();
         this.published = new PublishedInstances(clients, failing, background, thread);
         thread.setRemoveOnCancelPolicy(true);
         List<Entry> saved;
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(location.directory(), "[!.]*.json")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(location.directory(), "[!.]*" + SUFFIX)) {
             saved = Lists.newArrayList(files).stream()
                     .flatMap(file -> read(file).stream())
                     .toList();
@@ -241,14 +243,14 @@ public final class LocalServices implements AutoCloseable {
 
     private Optional<Entry> read(Path file) {
         try {
-            JsonFields fields = new JsonFields(
-                    JsonParser.parseString(Files.readString(file)).getAsJsonObject());
+            JsonFields fields = new JsonFields(JsonParser.parseString(cipher.decrypt(Files.readAllBytes(file)))
+                    .getAsJsonObject());
             SortedMap<String, CheckDefinition> checks = new TreeMap<>();
             fields.objects("Checks").stream()
                     .map(CheckDefinition::fromStored)
                     .forEach(check -> checks.put(check.state().id(), check));
             ConsulService service = fields.has("Service") ? ConsulService.parse(fields.object("Service")) : null;
-            Entry entry = new Entry(service, checks, cipher.decrypt(fields.text("Token")));
+            Entry entry = new Entry(service, checks, fields.text("Token"));
             Files.move(file, fileOf(entry.key()), StandardCopyOption.ATOMIC_MOVE);
             return Optional.of(entry);
         } catch (IOException | RuntimeException unreadable) {
@@ -453,14 +455,13 @@ public final class LocalServices implements AutoCloseable {
 
     private void save(Entry entry) throws IOException {
         JsonObject json = toJson(entry);
-        json.addProperty("Token", cipher.encrypt(entry.token()));
-        DurableFiles.replacePrivate(
-                fileOf(entry.key()), out -> out.write(json.toString().getBytes(StandardCharsets.UTF_8)));
+        json.addProperty("Token", entry.token());
+        DurableFiles.replacePrivate(fileOf(entry.key()), out -> out.write(cipher.encrypt(json.toString())));
     }
 
     private Path fileOf(ServiceKey key) {
         return location.directory()
-                .resolve(Hashing.sha256().hashString(key.name() + "/" + key.id(), StandardCharsets.UTF_8) + ".json");
+                .resolve(Hashing.sha256().hashString(key.name() + "/" + key.id(), StandardCharsets.UTF_8) + SUFFIX);
     }
 
     /** An unchanged check keeps running, so that an application cannot stop its timers by registering repeatedly. */

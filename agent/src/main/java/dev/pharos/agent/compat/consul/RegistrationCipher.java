@@ -17,10 +17,10 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts the tokens in the saved registrations. A token contains the password of its user, and the agent must be able
- * to log in with it after a restart. Thread-safe.
+ * Encrypts the saved registrations. Their tokens contain passwords, with which the agent must log in after a restart,
+ * and the headers of their checks may contain other secrets. Thread-safe.
  */
-final class TokenCipher {
+final class RegistrationCipher {
     private static final int KEY_BYTES = 32;
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
@@ -30,7 +30,7 @@ final class TokenCipher {
     private final SecretKeySpec key;
 
     /** Reads the key from a file, which is created if it does not exist. */
-    TokenCipher(Path file) throws IOException {
+    RegistrationCipher(Path file) throws IOException {
         if (!Files.exists(file)) {
             DurableFiles.replacePrivate(
                     file, out -> out.write(Base64.getEncoder().encode(random(KEY_BYTES))));
@@ -50,24 +50,15 @@ final class TokenCipher {
         return bytes;
     }
 
-    String encrypt(String token) throws IOException {
+    byte[] encrypt(String text) throws IOException {
         byte[] nonce = random(NONCE_BYTES);
-        return token.isEmpty()
-                ? ""
-                : Base64.getEncoder()
-                        .encodeToString(Bytes.concat(nonce, apply(Cipher.ENCRYPT_MODE, nonce, token.getBytes(UTF_8))));
+        return Bytes.concat(nonce, apply(Cipher.ENCRYPT_MODE, nonce, text.getBytes(UTF_8)));
     }
 
-    String decrypt(String text) throws IOException {
-        byte[] bytes = Base64.getDecoder().decode(text);
-        return text.isEmpty()
-                ? ""
-                : new String(
-                        apply(
-                                Cipher.DECRYPT_MODE,
-                                Arrays.copyOf(bytes, NONCE_BYTES),
-                                Arrays.copyOfRange(bytes, NONCE_BYTES, bytes.length)),
-                        UTF_8);
+    String decrypt(byte[] bytes) throws IOException {
+        byte[] nonce = Arrays.copyOf(bytes, NONCE_BYTES);
+        return new String(
+                apply(Cipher.DECRYPT_MODE, nonce, Arrays.copyOfRange(bytes, NONCE_BYTES, bytes.length)), UTF_8);
     }
 
     private byte[] apply(int mode, byte[] nonce, byte[] input) throws IOException {
@@ -76,7 +67,7 @@ final class TokenCipher {
             cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
             return cipher.doFinal(input);
         } catch (GeneralSecurityException failure) {
-            throw new IOException("the token does not match the key in " + file, failure);
+            throw new IOException("it was not encrypted with the key in " + file, failure);
         }
     }
 }
