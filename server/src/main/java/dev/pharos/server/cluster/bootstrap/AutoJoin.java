@@ -102,7 +102,7 @@ public final class AutoJoin {
                 logWaitReason("no other member responds at its peer URL; the initial cluster is "
                         + options.bootstrap().initialCluster());
             } else if (ownsPeerUrls(remote.get()) && isVersionChecked(join, remote.get())) {
-                Optional<ClusterMember> self = prepare(remote.get().members()).flatMap(remote.get()::member);
+                Optional<ClusterMember> self = prepare(remote.get()).flatMap(remote.get()::member);
                 if (self.isPresent()) {
                     return join.joinAs(self.get(), remote.get());
                 }
@@ -170,12 +170,12 @@ public final class AutoJoin {
     }
 
     /** Takes the next step. Returns the ID of this member once the cluster waits for it. */
-    private Optional<Long> prepare(List<ClusterMember> members) {
-        List<ClusterMember> voters = otherVoters(members).toList();
+    private Optional<Long> prepare(RemoteCluster remote) {
+        List<ClusterMember> voters = otherVoters(remote.members()).toList();
         try {
             if (!voters.isEmpty()) {
-                return prepare(Voter.asPeer(
-                        peers, voters.get(ThreadLocalRandom.current().nextInt(voters.size()))));
+                ClusterMember voter = voters.get(ThreadLocalRandom.current().nextInt(voters.size()));
+                return prepare(Voter.asPeer(peers, voter), remote.clusterId());
             }
         } catch (CompletionException failure) {
             if (!(failure.getCause() instanceof PeerClient.PeerRejectedException rejected
@@ -184,14 +184,19 @@ public final class AutoJoin {
                 return Optional.empty();
             }
         }
-        return callVoter(members, voter -> prepare(Voter.asClient(voter))).flatMap(Function.identity());
+        return callVoter(remote.members(), voter -> prepare(Voter.asClient(voter), remote.clusterId()))
+                .flatMap(Function.identity());
     }
 
-    private Optional<Long> prepare(Voter voter) {
+    private Optional<Long> prepare(Voter voter, long clusterId) {
         // Linearizable, because a stale list could show a member as never started that has already voted.
         MemberListRequest linearizable =
                 MemberListRequest.newBuilder().setLinearizable(true).build();
         MemberListResponse list = voter.list().apply(linearizable);
+        if (list.getHeader().getClusterId() != clusterId) {
+            logWaitReason("the address of a member leads to another cluster");
+            return Optional.empty();
+        }
         Optional<Member> self = list.getMembersList().stream()
                 .filter(member -> Set.copyOf(member.getPeerURLsList()).equals(peerUrls))
                 .findFirst();
