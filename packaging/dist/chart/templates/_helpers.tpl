@@ -156,6 +156,7 @@ containers:
       requests: {cpu: 10m, memory: 256Mi}
       limits: {memory: 512Mi}
     env:
+      - {name: CLUSTER_STATE, value: {{ .Values.clusterState | quote }}}
       - {name: HOOK, value: {{ $.hook | default "" | quote }}}
       - {name: ETCDCTL_ENDPOINTS, value: {{ join "," $endpoints | quote }}}
       - {name: MEMBER_COUNT, value: {{ .Values.replicaCount | quote }}}

@@ -1,6 +1,4 @@
 {{- $name := include "pharos.fullname" . }}
-{{- /* Argo CD runs these hooks even before its first sync, when there is no cluster yet. */}}
-{{- if or .Release.IsUpgrade (ne .Values.clusterState "new") }}
 {{- range $hook := list "pre-upgrade" "pre-rollback" }}
 ---
 apiVersion: batch/v1
@@ -16,7 +14,6 @@ spec:
   activeDeadlineSeconds: 280
   template:
     spec: {{- include "pharos.jobPod" (dict "root" $ "script" "prepare" "hook" $hook) | nindent 6 }}
-{{- end }}
 {{- end }}
 {{- if .Values.snapshots.enabled }}
 ---

@@ -2,11 +2,13 @@
 {{- $name := include "pharos.fullname" . }}
 {{- $restore := .Values.restore }}
 {{- $members := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-members" $name) }}
+{{- /* Every namespace has the ConfigMap kube-root-ca.crt, but a dry run finds nothing. */}}
+{{- $canLookUp := or $members (lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt") }}
 {{- if and (or $restore.id $restore.claim $restore.file $restore.fromContinuousBackup) (not (and $restore.id (or (and $restore.claim $restore.file) $restore.fromContinuousBackup))) }}
 {{- fail "a restore needs restore.id, and either restore.claim with restore.file, or restore.fromContinuousBackup" }}
 {{- else if and $restore.file $restore.fromContinuousBackup }}
 {{- fail "restore.file and restore.fromContinuousBackup are both set; unset one of them" }}
-{{- else if and $restore.id .Release.IsUpgrade $members (ne (dig "data" "INSTALLED_RESTORE" "" $members) $restore.id) }}
+{{- else if and $restore.id .Release.IsUpgrade $canLookUp (ne (dig "data" "INSTALLED_RESTORE" "" $members) $restore.id) }}
 {{- fail "an upgrade cannot restore, because all members must stop first; uninstall the release, which keeps its data, and install it with these values" }}
 {{- else if and $restore.id .Release.IsInstall }}
 {{- if .Values.clusterState }}

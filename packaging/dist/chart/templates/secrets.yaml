@@ -10,6 +10,9 @@ immutable, so that a tool that cannot look them up, such as Argo CD, cannot repl
 {{- $secret := include (printf "pharos.%sSecret" $use) $ }}
 {{- if and $secret (not $given) }}
 {{- $existing := lookup "v1" "Secret" $.Release.Namespace $secret }}
+{{- if and (not $existing) (lookup "apps/v1" "StatefulSet" $.Release.Namespace $name) }}
+{{- fail (printf "the running cluster has no secret %s, and a generated one would not match it; name your own secret, or keep auth.insecure, tls.insecureClients and tls.insecurePeers as they were" $secret) }}
+{{- end }}
 ---
 apiVersion: v1
 kind: Secret

@@ -104,8 +104,8 @@ class ChartTest {
     @Test
     void a_cluster_with_given_secrets_grows_without_a_login_and_a_rollback_shrinks_it() throws Exception {
         Packages.requireNamespaces();
-        String given =
-                "--set=auth.existingSecret=root,tls.clientSecret=tls,tls.peerSecret=tls,tls.clientCertAuth=true," + "env.PHAROS_DISCOVERY_USER=nobody";
+        String given = "--set=auth.existingSecret=root,tls.clientSecret=tls,tls.peerSecret=tls,tls.clientCertAuth=true,"
+                + "env.PHAROS_DISCOVERY_USER=nobody";
         try (PodRunner pods = new PodRunner(folder, "pharos")) {
             createCertificate(pods);
             Files.writeString(pods.volume("root").resolve("password"), PodRunner.PASSWORD + "\n");
@@ -120,6 +120,9 @@ class ChartTest {
             pods.awaitReady(1);
             pods.awaitReady(2);
             assertThat(pods.exec(2, "etcdctl member list").lines()).hasSize(3).allMatch(line -> line.endsWith("false"));
+
+            pods.render(given, "--set=clusterState=new");
+            assertThatThrownBy(() -> pods.runJob("-pre-upgrade")).hasMessageContaining("set clusterState=existing");
 
             pods.render(given, "--set=replicaCount=1");
             pods.runJob("-pre-rollback");
@@ -160,6 +163,14 @@ class ChartTest {
             pods.kill(2);
             assertThatThrownBy(() -> pods.runJob("-pre-upgrade"))
                     .hasMessageFindingMatch("pharos-2 is down.*member remove \\p{XDigit}+");
+            await().atMost(Duration.ofMinutes(2))
+                    .untilAsserted(() -> assertThat(pods.exec(0, "pharos doctor --quick || true"))
+                            .contains("pharos cluster remove"));
+            String advice = pods.exec(0, "pharos doctor --quick || true")
+                    .replaceAll("(?s).*(pharos cluster remove \\p{XDigit}+).*", "$1");
+            assertThat(pods.exec(0, advice + " --yes >/dev/null; etcdctl member list")
+                            .lines())
+                    .hasSize(2);
             Files.move(pods.volume("data-pharos-2"), folder.resolve("lost"));
             pods.start(2);
             pods.awaitReady(2);
@@ -169,11 +180,18 @@ class ChartTest {
             pods.render("--set=restore.id=first,restore.leaseWait=0s,restore.claim=pharos-snapshots,restore.file="
                     + pods.volume("pharos-snapshots").toFile().list()[0]);
             pods.runJob("-restore");
+            assertThat(pods.volume("data-pharos-0").resolve("data.before-first"))
+                    .as("an installation that ends here leaves the old cluster intact")
+                    .doesNotExist();
             install(pods);
             assertThat(pods.exec(2, "etcdctl get key --print-value-only")).isEqualTo("kept");
             assertThat(pods.exec(0, "etcdctl get key --write-out=json")).containsPattern("\"revision\":[0-9]{16}");
             assertThat(pods.volume("data-pharos-1").resolve("data.before-first/member"))
                     .exists();
+            pods.runJob("-restore");
+            assertThat(pods.volume("data-pharos-0").resolve("data.staged-first"))
+                    .doesNotExist();
+            pods.render("--set=restore.id=first,restore.claim=pharos-snapshots,restore.file=another.db");
             assertThatThrownBy(() -> pods.runJob("-restore"))
                     .hasMessageContaining("restore first has already been done");
         }
