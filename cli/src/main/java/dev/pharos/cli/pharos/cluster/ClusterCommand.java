@@ -295,9 +295,9 @@ public final class ClusterCommand implements Command {
         }
         ProductionClusterDirectory named = new ProductionClusterDirectory(directory.root());
         Optional<Path> credentials = credentials(command);
-        if (remoteAction.isEmpty()
-                || credentials.isEmpty()
-                || command.arguments().isSet("dir")) {
+        boolean hasConnection = credentials.isPresent()
+                || command.processContext().environment().containsKey("ETCDCTL_ENDPOINTS");
+        if (remoteAction.isEmpty() || !hasConnection || command.arguments().isSet("dir")) {
             return named.exists();
         }
         List<String> urls = named.exists()
@@ -306,7 +306,7 @@ public final class ClusterCommand implements Command {
         if (urls.isEmpty() && setting(command, "dir").equals(DEFAULT_DIRECTORY)) {
             return true;
         }
-        if (Files.exists(credentials.get())
+        if (credentials.filter(Files::exists).isPresent()
                 && CredentialsFile.read(credentials.get()).endpoints().stream()
                         .map(Object::toString)
                         .noneMatch(urls::contains)) {
