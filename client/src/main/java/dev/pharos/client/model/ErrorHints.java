@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
  */
 @Internal
 public final class ErrorHints {
-    private static final String NOT_GRPC = "the port does not serve gRPC: use the client port (2379), not the peer port"
-            + " (2380), or run \"pharos doctor\" to check whether the member is still waiting for a quorum";
+    private static final String NOT_GRPC = "the port does not serve gRPC: run \"pharos doctor\" to check whether the"
+            + " member is waiting for a quorum, and use the client port (2379), not the peer port (2380)";
     private static final String USE_HTTPS = "use https:// in the endpoint";
     private static final String OTHER_HOST =
             "the server certificate is not valid for this host name: set TlsOptions.serverName";
@@ -53,7 +53,8 @@ public final class ErrorHints {
             new ConnectionHint(
                     "unable to find valid certification path",
                     Cause.CERTIFICATE,
-                    "the server certificate is not signed by a trusted CA: set TlsOptions.caCertificates"),
+                    "the server certificate is not signed by a trusted CA: check that the endpoint belongs to your"
+                            + " cluster, or set TlsOptions.caCertificates"),
             new ConnectionHint("No subject alternative", Cause.CERTIFICATE, OTHER_HOST),
             new ConnectionHint("No name matching", Cause.CERTIFICATE, OTHER_HOST),
             new ConnectionHint(

@@ -139,6 +139,11 @@ public final class DataDir {
         return Files.exists(member().resolve("lock"));
     }
 
+    /** Returns the data directory inside this one, if this is the directory of a member from {@code pharos init}. */
+    public Optional<Path> nestedDataDir() {
+        return Optional.of(root().resolve("data")).filter(nested -> Files.isDirectory(nested.resolve("member")));
+    }
+
     /**
      * Checks that a new member doesn't start in a directory with files of another application. Changes nothing.
      *

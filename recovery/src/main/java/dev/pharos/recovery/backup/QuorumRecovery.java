@@ -197,18 +197,21 @@ public final class QuorumRecovery {
             return;
         }
         if (!dir.hasMember()) {
-            throw new IllegalStateException("there is no Pharos data in " + dir.root() + "; check --data-dir");
+            throw new IllegalStateException("there is no Pharos data in " + dir.root() + "; "
+                    + dir.nestedDataDir()
+                            .map(nested -> "use --data-dir " + nested)
+                            .orElse("check --data-dir"));
         }
         DiskLock lock = lock(dir);
         try {
             StoppedMember survivor = compare(Map.of(dir.root().toString(), dir));
-            out.accept("If other members also have their data, and you have not compared them"
-                    + " yet, start them all, and run this command"
-                    + " with the credentials of the cluster instead of --data-dir.");
+            ClusterMember self = ownEntryOf(survivor);
+            out.accept("If other members also have their data, and you have not compared them yet, start them all,"
+                    + " and run this command with the credentials of the cluster instead of --data-dir.");
             if (confirmation.isEmpty()) {
                 return;
             }
-            ClusterMember self = requireOnlyOne(survivor);
+            requireOthersStopped(survivor);
             confirmation
                     .get()
                     .accept("This discards the other members permanently. Continue as a single-member cluster?");
@@ -236,8 +239,8 @@ public final class QuorumRecovery {
         }
     }
 
-    /** Returns the survivor's own entry. Clients of a member that still runs would never learn of the recovery. */
-    private static ClusterMember requireOnlyOne(StoppedMember survivor) {
+    /** Clients of a member that still runs would never learn of the recovery. */
+    private static void requireOthersStopped(StoppedMember survivor) {
         long self = survivor.log().identity().memberId();
         for (ClusterMember other : survivor.cluster().sorted()) {
             if (other.id() != self && other.peerUrls().stream().anyMatch(QuorumRecovery::isListening)) {
@@ -245,8 +248,11 @@ public final class QuorumRecovery {
                         other.name() + " is still running at " + other.peerUrls() + "; stop it first");
             }
         }
+    }
+
+    private static ClusterMember ownEntryOf(StoppedMember survivor) {
         return survivor.cluster()
-                .member(self)
+                .member(survivor.log().identity().memberId())
                 .filter(ClusterMember::hasStarted)
                 .orElseThrow(() ->
                         new IllegalStateException("this member never started or was removed; recover another member"));

@@ -127,6 +127,9 @@ public final class RestoreCommand implements Command {
         text.append(", adding your address and TLS flags, and --wal-dir if you specified it:\n");
         dirs.forEach((name, dir) -> text.append("  pharos --name " + name + " --data-dir " + dir
                 + " --initial-advertise-peer-urls " + NewCluster.peerUrls(members, name) + "\n"));
+        text.append(
+                "If the cluster was created by pharos init, make each directory the \"data\" directory of its member,"
+                        + " and start the member with its pharos.yml instead.\n");
         return text + (dirs.size() == 1 ? NewCluster.howToGrow(members) : "");
     }
 

@@ -136,7 +136,8 @@ public final class InitCommand implements Command {
                     + "/environment. It cannot be restored without encryption.key.\n");
         }
         return text + "Keep " + directory.root()
-                + " secret, and keep a copy: it contains the CA's key and the password of root.\n";
+                + " secret: it contains the CA's key and the password of root. Store a copy of it after"
+                + " pharos cluster status has succeeded, because an earlier copy could found the cluster again.\n";
     }
 
     private static String json(ProductionClusterDirectory directory, List<MemberAddress> members) {

@@ -36,7 +36,10 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
         if (!Files.isDirectory(member) || !Files.isReadable(member)) {
             throw ExitException.badArguments(
                     ByteText.ofUnicode(dir.root() + " has no directory \"member\" that this user can read;"
-                            + " specify a member's --data-dir, and run the command as the member's user"));
+                            + dir.nestedDataDir()
+                                    .map(nested -> " use --data-dir " + nested)
+                                    .orElse(" specify a member's --data-dir")
+                            + ", and run the command as the member's user"));
         }
         DiskLock lock = dir.hasMember() ? lock(member) : () -> {};
         try {
