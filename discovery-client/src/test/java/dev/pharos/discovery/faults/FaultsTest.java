@@ -12,6 +12,7 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.discovery.registration.RegistrationState;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.JavaProcess;
 import dev.pharos.testservers.ServerProcesses;
 import java.nio.file.Path;
@@ -20,7 +21,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -165,17 +165,13 @@ final class FaultsTest {
     void after_an_outage_of_all_servers_all_instances_are_found() throws InterruptedException {
         List<Registration> registrations = register(0, 3);
         SnapshotWaiter.awaitAvailable(view, ids(0, 3));
-        CompletableFuture<Void> lost = new CompletableFuture<>();
-        registrations.get(0).addListener(state -> {
-            if (state == RegistrationState.LOST) {
-                lost.complete(null);
-            }
-        });
+        // The view can see an instance before its registration has received the response.
+        registrations.forEach(registration -> registration.registered().join());
         Subscription subscription = recordSnapshots();
         for (int number = 0; number < 3; number++) {
             servers.kill(number);
         }
-        lost.join();
+        Await.until(() -> registrations.get(0).state() == RegistrationState.LOST);
         assertThat(SnapshotWaiter.availableIds(view.snapshot())).isEqualTo(ids(0, 3));
         for (int number = 0; number < 3; number++) {
             servers.start(number);
