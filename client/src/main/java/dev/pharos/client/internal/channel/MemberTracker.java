@@ -49,8 +49,8 @@ final class MemberTracker {
     /** How often etcd is asked, which does not announce changes, and how long the tracker waits after a rejection. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(30);
 
-    /** How long an endpoint that does not respond can delay the first connection of a client that knows no ID. */
-    private static final Duration VOTE_TIMEOUT = Duration.ofMillis(500);
+    /** Fewer endpoints cannot outvote another one. */
+    private static final int MIN_VOTERS = 3;
 
     private static final MemberListRequest LIST =
             MemberListRequest.newBuilder().setLinearizable(true).build();
@@ -158,37 +158,47 @@ final class MemberTracker {
                         channel.eventLoop());
     }
 
-    /** A client that knows no ID chooses the cluster of most of its endpoints, because one of them may be outdated. */
+    /**
+     * A client that knows no ID chooses the cluster of most of its endpoints, because one of them may be outdated. It
+     * waits for endpoints that do not respond only while they could change the result.
+     */
     private CompletableFuture<Status> verifyMajority(GrpcConnection connection) {
-        List<CompletableFuture<Long>> votes = channel.activeEndpoint().members().stream()
-                .filter(other -> other != connection)
-                .map(MemberTracker::voteOf)
-                .toList();
-        return identify(connection)
-                .exceptionally(silent -> 0L)
-                .thenCompose(own -> own == 0
-                        ? completedFuture(Status.OK)
-                        : CompletableFuture.allOf(votes.toArray(CompletableFuture<?>[]::new))
-                                .completeOnTimeout(null, VOTE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
-                                .thenApply(done -> countVotes(own, votes)));
+        List<GrpcConnection> voters = channel.activeEndpoint().members();
+        if (voters.size() < MIN_VOTERS || !voters.contains(connection)) {
+            return completedFuture(Status.OK);
+        }
+        List<CompletableFuture<Long>> votes =
+                voters.stream().map(MemberTracker::voteOf).toList();
+        CompletableFuture<Status> verdict = new CompletableFuture<>();
+        CompletableFuture<Long> own = votes.get(voters.indexOf(connection));
+        votes.forEach(vote -> detach(
+                vote.thenAcceptBoth(own, (other, id) -> countVotes(id, votes).ifPresent(verdict::complete))));
+        detach(verdict.thenAcceptBoth(
+                CompletableFuture.allOf(votes.toArray(CompletableFuture<?>[]::new)), (status, done) -> {
+                    if (status.isOk()) {
+                        voters.forEach(GrpcConnection::disconnectIfUnused);
+                    }
+                }));
+        return verdict;
     }
 
-    private static CompletableFuture<Long> voteOf(GrpcConnection other) {
-        return identify(other).handle((id, failure) -> {
-            other.disconnectIfUnused();
-            return failure == null ? id : 0L;
-        });
+    private static CompletableFuture<Long> voteOf(GrpcConnection voter) {
+        return identify(voter).exceptionally(silent -> 0L);
     }
 
-    private static Status countVotes(long own, List<CompletableFuture<Long>> votes) {
-        List<Long> others = votes.stream()
-                .map(vote -> vote.getNow(0L))
-                .filter(id -> id != 0)
+    /** Returns empty while the result is open. Zero is an abstention. */
+    private static Optional<Status> countVotes(long own, List<CompletableFuture<Long>> votes) {
+        List<Long> cast = votes.stream()
+                .filter(CompletableFuture::isDone)
+                .map(CompletableFuture::join)
                 .toList();
-        return 2 * (1 + Collections.frequency(others, own)) > 1 + others.size()
-                ? Status.OK
-                : Status.UNAVAILABLE.withDescription("belongs to the cluster " + Long.toHexString(own)
-                        + ", but other endpoints do not - configure only the members of one cluster");
+        if (own == 0 || 2 * Collections.frequency(cast, own) > votes.size() - Collections.frequency(cast, 0L)) {
+            return Optional.of(Status.OK);
+        }
+        return cast.size() == votes.size()
+                ? Optional.of(Status.UNAVAILABLE.withDescription("belongs to the cluster " + Long.toHexString(own)
+                        + ", but other endpoints do not - configure only the members of one cluster"))
+                : Optional.empty();
     }
 
     /** Returns the ID of the server's cluster, or zero for an etcd member or a proxy that does not reveal it. */

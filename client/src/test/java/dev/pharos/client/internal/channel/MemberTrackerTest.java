@@ -181,9 +181,15 @@ final class MemberTrackerTest {
                 try (Client client = builder(
                                 cluster.clientUrl(), cluster.member(1).clientUrl(), other.clientUrl())
                         .cacheDirectory(Optional.empty())
+                        .connectTimeout(Await.TIMEOUT)
                         .build()) {
                     assertThat(client.kv().get("kept")).isPresent();
                 }
+            }
+            try (Client undecided = builder(cluster.clientUrl(), other.clientUrl(), EtcdProcess.freeUrl())
+                    .connectTimeout(Await.TIMEOUT)
+                    .build()) {
+                assertRefuses(undecided, "but other endpoints do not");
             }
         }
     }
