@@ -65,15 +65,14 @@ record CredentialsIssuer(RunningCommand command, ServicesContext cluster, Applic
                     fields.remove("cacert", file.toAbsolutePath().toString()) ? Optional.of(file) : Optional.empty();
         }
         fields.put("cluster", idOf(members));
-        fields.remove("members");
-        String advertised = String.join(",", advertisedUrls(members));
+        List<Endpoint> endpoints = new CredentialsFile(fields).endpoints();
+        String advertised = String.join(",", advertisedUrls(members, endpoints));
         if (advertised.equals(fields.get("endpoints"))) {
             fields.put("members", advertised);
         }
         if (!Files.isWritable(file.toAbsolutePath().resolveSibling("."))) {
             throw new IllegalStateException("cannot write " + file + ": its directory is missing or not writable");
         }
-        List<Endpoint> unused = new CredentialsFile(fields).endpoints();
         String certificates = authorities.map(CredentialsIssuer::certificatesIn).orElse("");
         return new Step(name, "write new credentials to " + file, () -> issue(name, file, fields, certificates));
     }
@@ -179,7 +178,7 @@ record CredentialsIssuer(RunningCommand command, ServicesContext cluster, Applic
         return ServicesContext.optionalString(command, ENDPOINTS.name()).orElseGet(() -> {
             List<Endpoint> used = cluster.client().endpoints();
             List<String> urls = used.stream().map(this::urlOf).sorted().toList();
-            List<String> advertised = advertisedUrls(members);
+            List<String> advertised = advertisedUrls(members, used);
             boolean isBetter = advertised.containsAll(urls)
                     || (!advertised.isEmpty()
                             && urls.stream().allMatch(CredentialsIssuer::isLocal)
@@ -194,7 +193,7 @@ record CredentialsIssuer(RunningCommand command, ServicesContext cluster, Applic
      */
     private String updatedEndpoints(CredentialsFile old, MemberListResponse members) {
         String endpoints = old.value("endpoints").orElseThrow();
-        String advertised = String.join(",", advertisedUrls(members));
+        String advertised = String.join(",", advertisedUrls(members, old.endpoints()));
         if (advertised.isEmpty() || advertised.equals(endpoints)) {
             return endpoints;
         }
@@ -206,14 +205,10 @@ record CredentialsIssuer(RunningCommand command, ServicesContext cluster, Applic
         return endpoints;
     }
 
-    /** Returns the URLs of the voting members that have the same scheme as this command's connection. */
-    private List<String> advertisedUrls(MemberListResponse members) {
-        String used = cluster.client().endpoints().stream()
-                .map(this::urlOf)
-                .sorted()
-                .findFirst()
-                .orElseThrow();
-        String scheme = used.substring(0, used.indexOf(':') + 1);
+    /** Returns the URLs of the voting members that have the same scheme as the given endpoints. */
+    private List<String> advertisedUrls(MemberListResponse members, List<Endpoint> used) {
+        String first = used.stream().map(this::urlOf).sorted().findFirst().orElseThrow();
+        String scheme = first.substring(0, first.indexOf(':') + 1);
         return members.getMembersList().stream()
                 .filter(member -> !member.getIsLearner())
                 .flatMap(member -> member.getClientURLsList().stream())

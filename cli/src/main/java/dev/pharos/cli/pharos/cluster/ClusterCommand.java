@@ -295,8 +295,7 @@ public final class ClusterCommand implements Command {
         }
         ProductionClusterDirectory named = new ProductionClusterDirectory(directory.root());
         Optional<Path> credentials = credentials(command);
-        boolean hasConnection = credentials.isPresent()
-                || command.processContext().environment().containsKey("ETCDCTL_ENDPOINTS");
+        boolean hasConnection = credentials.isPresent() || isMeantForEndpointsVariable(command);
         if (remoteAction.isEmpty() || !hasConnection || command.arguments().isSet("dir")) {
             return named.exists();
         }
@@ -315,6 +314,15 @@ public final class ClusterCommand implements Command {
                             + " is for another cluster; choose one with --dir or --credentials"));
         }
         return named.exists();
+    }
+
+    /** The variable may be set for other purposes, so it must not select a member by a name that clusters share. */
+    private static boolean isMeantForEndpointsVariable(RunningCommand command) {
+        return !command.processContext()
+                        .environment()
+                        .getOrDefault("ETCDCTL_ENDPOINTS", "")
+                        .isEmpty()
+                && command.positional().stream().allMatch(member -> member.matches("\\p{XDigit}{8,16}"));
     }
 
     private static Optional<Path> credentials(RunningCommand command) {
