@@ -5,15 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.channel.LeaderRequirement;
+import dev.pharos.client.internal.channel.StreamListener;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Kv;
-import dev.pharos.client.watch.WatchOptions;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
+import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -224,7 +231,7 @@ final class DoctorCommandTest {
             site.addApplication("orders", "");
             assertThatThrownBy(() -> site.connect("legacy", 1).kv().put("foreign", "1"))
                     .hasMessageContaining("permission denied");
-            site.connect("legacy", 1).watch(WatchOptions.key("foreign").fromRevision(1), events -> {});
+            watchWithoutReading(site.connect("legacy", 1), "foreign");
             site.succeed("backup --once --to " + folder.resolve("backup"));
 
             Await.until(() -> site.run("doctor --production")
@@ -233,5 +240,21 @@ final class DoctorCommandTest {
             assertThat(site.run("doctor --production").out()).contains("no quota: legacy\n");
             assertThat(site.runAs("legacy", "doctor --production").err()).contains("root");
         }
+    }
+
+    /** Creates a watch as etcd's clients do. Our client reads the key first, and would end with that denial. */
+    private static void watchWithoutReading(Client client, String key) {
+        StreamListener<WatchResponse> ignoring = new StreamListener<>() {
+            @Override
+            public void onMessage(WatchResponse response) {}
+
+            @Override
+            public void onEnd(Optional<CallFailedException> failure) {}
+        };
+        var stream = client.rpc().channel().open(WatchGrpc.getWatchMethod(), ignoring, LeaderRequirement.REQUIRED);
+        stream.request(1);
+        stream.send(WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)))
+                .build());
     }
 }

@@ -26,7 +26,7 @@ final class ProductionPageTest {
 
     private static final String FUNCTIONS = """
             export PHAROS_CACHE_DIR=$PWD/cache
-            await() { until "$@"; do sleep 0.2; done; }
+            await() { until "$@" >awaited 2>&1; do ! grep -s FAILED *.log || exit 1; sleep 0.2; done; }
             # start INSTANCE APPLICATION CALLEE. The instance stops when the file INSTANCE.stop exists.
             start() {
                 (await test -e $1.stop | PHAROS_CREDENTIALS=$2.credentials application $2 $3 || echo FAILED
@@ -80,16 +80,17 @@ final class ProductionPageTest {
         }
         Files.writeString(
                 folder.resolve("page.sh"),
-                Resources.toString(Resources.getResource(getClass(), "machines.sh"), UTF_8) + "application() { "
-                        + TestJvm.shellCommand(BusyApplication.class.getName()) + " \"$@\"; }\n" + FUNCTIONS + page
+                Resources.toString(Resources.getResource(getClass(), "machines.sh"), UTF_8) + "application() { '"
+                        + String.join("' '", TestJvm.command(BusyApplication.class.getName())) + "' \"$@\"; }\n"
+                        + FUNCTIONS + page
                         + CHECKS);
         try (ClusterShell shell = ClusterShell.in(folder)) {
             Prerequisites.require(shell.shell(UNSHARE + "true").exitCode() == 0, "permission to create namespaces");
             shell.set("PHAROS_CLUSTER_DIR", "");
             shell.set("UNITS", Path.of("../packaging/systemd").toAbsolutePath().toString());
 
-            Ended ended =
-                    shell.shell("timeout -s KILL 500 " + UNSHARE + "bash -e page.sh 2>&1 || tail *.log machines/*/log");
+            Ended ended = shell.shell(
+                    "timeout -s KILL 500 " + UNSHARE + "bash -e page.sh 2>&1 || tail awaited *.log machines/*/log");
 
             assertThat(ended.out()).endsWith("\nhttps://10.0.0.6:2379,https://10.0.0.4:2379,https://10.0.0.5:2379\n");
             assertThat(folder.resolve("applications")).content().doesNotContain("FAILED", "WARNING");
