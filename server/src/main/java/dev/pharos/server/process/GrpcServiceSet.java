@@ -131,13 +131,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         RangeCallHandler ranges = new RangeCallHandler(kv, pools.readers(), maxRequestBytes);
         LeaseRenewals renewals = new LeaseRenewals(member.applied().leases(), member.ownWrites());
         this.snapshots = new SnapshotStreamer(() -> Backup.of(store.backend()), member.listener()::snapshotSent);
-        MaintenanceOperations maintenance = new MaintenanceOperations(
-                member,
-                gate,
-                quota,
-                new BackendMaintenance(store),
-                new LeaderTransfer(member, componentOptions.requestTimeout()),
-                pools.readers().of(Tenant.SERVER));
+        MaintenanceOperations maintenance = createMaintenance(member, store, context);
         LeaderForwarder leaderForwarder =
                 new LeaderForwarder(member, new HttpLeaderClient(context.peers()), componentOptions.requestTimeout());
         this.leases = new LeaseOperations(member, renewals, gate, leaderForwarder);
@@ -188,6 +182,16 @@ public final class GrpcServiceSet implements AutoCloseable {
                 compaction.autoMaintenance(),
                 compaction.minRetention(),
                 pools.timer());
+    }
+
+    private MaintenanceOperations createMaintenance(MemberContext member, ActiveStore active, ServiceContext context) {
+        return new MaintenanceOperations(
+                member,
+                gate,
+                quota,
+                new BackendMaintenance(active),
+                new LeaderTransfer(member, context.componentOptions().requestTimeout()),
+                context.pools().readers().of(Tenant.SERVER));
     }
 
     private PeerApiRouter createPeerApi(
