@@ -8,6 +8,7 @@ import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.recipes.session.Session;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A typical application. The tests run it in a separate JVM. */
@@ -15,7 +16,10 @@ final class Application {
     private Application() {}
 
     public static void main(String... arguments) throws Exception {
-        try (Client client = Client.connect(arguments)) {
+        try (Client client = Client.builder()
+                .endpoints(List.of(arguments))
+                .callTimeout(Duration.ofSeconds(30))
+                .build()) {
             CompletableFuture<String> heard = new CompletableFuture<>();
             try (Watcher watcher = client.watch(
                             WatchOptions.key("greeting"),
