@@ -76,7 +76,10 @@ class RecoveryRunbookTest {
     }
 
     private static String runbook(String heading) throws IOException {
-        String commands = Runbook.blocks(heading).get(0);
+        return withLeaseWait(Runbook.blocks(heading).get(0));
+    }
+
+    private static String withLeaseWait(String commands) {
         return Campaigns.isRunning()
                 ? commands
                 : RECOVERY.matcher(commands).replaceAll("$0 --lease-wait " + LOCK_TTL_SECONDS + "s");
@@ -144,10 +147,14 @@ class RecoveryRunbookTest {
         kv.put("config/db", "postgres");
         judge.beforeDisaster();
         run("bin/pharos cluster stop; rm -r pharos-cluster/m[23]/data");
+        // SurvivorComparisonTest covers the first step, which chooses the member.
         String recover = "bin/"
-                + runbook("Recover on several machines").strip().replace("/var/lib/pharos", "pharos-cluster/m1/data");
-        run(recover);
-        assertThat(run(recover.replace("--dry-run", ""))).contains("--auto-join");
+                + withLeaseWait(Runbook.blocks("Recover on several machines").get(1))
+                        .strip()
+                        .replace("/var/lib/pharos", "pharos-cluster/m1");
+        assertThat(shell.shell(recover.replace("m1/data", "m1")).err()).containsPattern("use --data-dir .*m1/data");
+        run(recover + " --dry-run");
+        assertThat(run(recover)).contains("--auto-join");
         Files.write(
                 shell.cluster().resolve("flags"),
                 List.of(

@@ -18,7 +18,11 @@ import javax.net.ssl.HttpsURLConnection;
 public record MemberPage(int status, boolean isTemporary, String text) {
     private static final int MAX_BYTES = 1000;
 
-    /** @throws IOException if the member does not respond */
+    /**
+     * Requests a page without a login.
+     *
+     * @throws IOException if the member does not respond
+     */
     public static MemberPage fetch(Endpoint endpoint, String path, Optional<TlsOptions> tls, Duration timeout)
             throws IOException {
         if (endpoint.path().isPresent()) {
