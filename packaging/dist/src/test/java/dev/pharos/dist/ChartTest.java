@@ -150,9 +150,12 @@ class ChartTest {
             assertThat(pods.exec(0, "pharos apps add orders --out /tmp/orders; cat /tmp/orders"))
                     .contains(pods.host(2), "BEGIN CERTIFICATE");
             await().atMost(Duration.ofMinutes(2))
-                    .untilAsserted(() -> assertThat(pods.exec(0, "pharos doctor --production || true"))
-                            .contains("No continuous backup")
-                            .endsWith("1 problem."));
+                    .untilAsserted(() -> assertThat(pods.exec(0, "pharos doctor --production || true")
+                                    .lines())
+                            // The latencies depend on the machine that runs the test.
+                            .filteredOn(
+                                    line -> line.matches("(WARNING|CRITICAL).*") && !line.matches(".* \\d+ ms\\b.*"))
+                            .containsExactly("WARNING   No continuous backup is running"));
             pods.exec(0, "etcdctl put key kept");
             Path old = Files.createFile(pods.volume("pharos-snapshots").resolve("pharos-20000101T000000Z.db"));
             pods.runJob("-snapshot");
