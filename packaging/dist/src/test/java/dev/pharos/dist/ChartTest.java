@@ -171,9 +171,8 @@ class ChartTest {
                             .contains("pharos cluster remove"));
             String advice = pods.exec(0, "pharos doctor --quick || true")
                     .replaceAll("(?s).*(pharos cluster remove \\p{XDigit}+).*", "$1");
-            assertThat(pods.exec(0, advice + " --yes >/dev/null; etcdctl member list")
-                            .lines())
-                    .hasSize(2);
+            pods.exec(0, advice + " --yes");
+            assertThat(pods.exec(0, "etcdctl member list").lines()).hasSize(2);
             Files.move(pods.volume("data-pharos-2"), folder.resolve("lost"));
             pods.start(2);
             pods.awaitReady(2);
