@@ -31,17 +31,25 @@ final class DoubleBarrierWorkload implements Workload {
             if (!barrier.enter(TIMEOUT)) {
                 return false;
             }
-            Optional<KeyValue> ready = program.client().kv().get("step/ready");
-            if (!lease.remaining().isZero()) {
-                assertThat(ready)
-                        .as("the barrier is open while a participant is inside")
-                        .isPresent();
-                inside.computeIfAbsent(ready.get().modRevision(), revision -> ConcurrentHashMap.newKeySet())
-                        .add(Long.toHexString(lease.id()));
+            try {
+                recordEntry(program, lease);
+            } finally {
+                // If the read fails, the other participant must not wait for this one as long as its lease lives.
+                assertThat(barrier.leave(LONG)).as("all participants leave").isTrue();
             }
-            assertThat(barrier.leave(LONG)).as("all participants leave").isTrue();
             return true;
         };
+    }
+
+    private void recordEntry(TestProgram program, KeepAliveLease lease) {
+        Optional<KeyValue> ready = program.client().kv().get("step/ready");
+        if (!lease.remaining().isZero()) {
+            assertThat(ready)
+                    .as("the barrier is open while a participant is inside")
+                    .isPresent();
+            inside.computeIfAbsent(ready.get().modRevision(), revision -> ConcurrentHashMap.newKeySet())
+                    .add(Long.toHexString(lease.id()));
+        }
     }
 
     @Override
