@@ -7,6 +7,7 @@ import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
+import dev.pharos.client.metrics.ClientMetrics.CallOutcome;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.discovery.catalog.ServiceView;
@@ -131,7 +132,7 @@ final class FleetTest {
         Await.until(
                 "the other member has acknowledged", () -> parsedAcks().stream().anyMatch(ack -> ack.revision() > 0));
 
-        assertThat(parsedAcks()).contains(new ConsumerAck(0, 2, 0));
+        assertThat(parsedAcks()).anyMatch(ack -> ack.revision() == 0 && ack.consumers() == 2 && ack.preserving() == 0);
         assertThat(closed).isNotDone();
         proxy.heal();
         closed.join();

@@ -13,7 +13,7 @@ final class ArchitectureTest {
             .allow(PackageMap.ENTRANCE)
             .allow("internal.retry", PackageMap.ENTRANCE)
             .allow("session", "internal.retry")
-            .allow("internal.config", "cache", "session")
+            .allow("internal.config", "cache", "session", "internal.telemetry")
             .allow("config", "internal.config")
             .allow("internal.contention", "internal.retry", "session")
             .allow("stm", PackageMap.ENTRANCE, "internal.retry", "internal.contention")

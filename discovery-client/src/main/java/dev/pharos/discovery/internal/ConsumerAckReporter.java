@@ -18,6 +18,7 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.formats.internal.ConsumerAck;
 import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.recipes.internal.telemetry.LocalProcess;
 import dev.pharos.recipes.session.PersistentKey;
 import dev.pharos.recipes.session.SessionListener;
 import dev.pharos.wire.error.EtcdError;
@@ -82,6 +83,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
     private final ClusterChannel channel;
     private final SharedSessions sessions;
     private final long id = UUID.randomUUID().getLeastSignificantBits();
+    private final String process = LocalProcess.pid() + "@" + LocalProcess.host();
 
     /** Keyed by the prefix of the service's acknowledgements, like the next three fields. */
     private final Map<String, ConsumerAck> acks = new HashMap<>();
@@ -158,8 +160,8 @@ public final class ConsumerAckReporter implements AutoCloseable {
                 != after.withoutFailover().find(id).orElse(null);
     }
 
-    private static ConsumerAck ackOf(ServiceSnapshot snapshot) {
-        return ConsumerAck.of(snapshot.revision(), isPreserving(snapshot));
+    private ConsumerAck ackOf(ServiceSnapshot snapshot) {
+        return ConsumerAck.of(snapshot.revision(), isPreserving(snapshot)).from(process);
     }
 
     /** Failover can hide preserved instances that callers with a filter still use. */
@@ -310,6 +312,9 @@ public final class ConsumerAckReporter implements AutoCloseable {
             if (!isAwaiting && (!unsent.isEmpty() || sentLease != lease)) {
                 AcknowledgeRequest.Builder request =
                         AcknowledgeRequest.newBuilder().setConsumer(id).setLease(lease);
+                if (sentLease == 0) {
+                    request.setProcess(process);
+                }
                 int bytes = 0;
                 for (Iterator<String> next = unsent.iterator(); next.hasNext() && bytes < BATCH_BYTES; next.remove()) {
                     Position position = positionOf(next.next()).build();

@@ -169,7 +169,7 @@ final class SiteFailoverTest {
         assertThat(view.snapshot().instances()).extracting(ServiceInstance::id).containsExactly("a1@a");
         // Callers with a filter can still use the lost instances, so a drain must wait for this consumer.
         Await.until(() -> client.kv().get(Get.prefix("discovery.consumers/orders/")).keyValues().stream()
-                .anyMatch(ack -> ack.value().toUtf8().endsWith("preserving")));
+                .anyMatch(ack -> ack.value().toUtf8().contains(" preserving from=")));
 
         Subscription unused =
                 view.addListener((before, after) -> local.add(percents(after).get(0)));

@@ -1,9 +1,8 @@
 package dev.pharos.recipes.lock;
 
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.recipes.internal.telemetry.LocalProcess;
 import dev.pharos.recipes.session.Session;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -13,8 +12,6 @@ import java.util.List;
  * parsed.
  */
 final class HolderDescription {
-    private static final String PROCESS = "pid " + ProcessHandle.current().pid() + " on " + host();
-
     /** Formatting the time costs more than the rest of an acquisition, so all threads share the text of a second. */
     private static volatile Text latest = new Text(0, "");
 
@@ -26,7 +23,8 @@ final class HolderDescription {
         long second = System.currentTimeMillis() / 1000;
         Text known = latest;
         if (known.second() != second) {
-            known = new Text(second, PROCESS + " since " + format(second));
+            known = new Text(
+                    second, "pid " + LocalProcess.pid() + " on " + LocalProcess.host() + " since " + format(second));
             latest = known;
         }
         return known.text();
@@ -66,13 +64,5 @@ final class HolderDescription {
     private static String name(KeyValue contender) {
         String key = contender.key().toUtf8();
         return key.substring(key.lastIndexOf('/'));
-    }
-
-    private static String host() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException unknown) {
-            return "an unknown host";
-        }
     }
 }

@@ -10,7 +10,7 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.recipes.internal.telemetry.MessageEnvelope;
+import dev.pharos.formats.internal.MessageEnvelope;
 import dev.pharos.wire.value.Bytes;
 import java.util.List;
 import java.util.Map;

@@ -94,7 +94,7 @@ record QueueKeys(String name) {
 
     /** Dead letters. The values are those of the items. */
     String deadPrefix() {
-        return name + "/d/";
+        return name + QueuePrefixes.DEAD;
     }
 
     String deadKey(String id) {
@@ -103,7 +103,7 @@ record QueueKeys(String name) {
 
     /** The reasons for the dead letters. */
     String reasonsPrefix() {
-        return name + "/r/";
+        return name + QueuePrefixes.REASONS;
     }
 
     String reasonKey(String id) {
@@ -127,7 +127,7 @@ record QueueKeys(String name) {
 
     /** The version of this key is the number of items that were added to a bounded queue. */
     String additionsKey() {
-        return name + "/n";
+        return name + QueuePrefixes.ADDITIONS;
     }
 
     /** The range from the claims to the delayed items, which waiting processes watch. */

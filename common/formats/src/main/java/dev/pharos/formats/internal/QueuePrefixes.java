@@ -7,6 +7,9 @@ public final class QueuePrefixes {
     public static final String ATTEMPTS = "/t/";
     public static final String DELAYED = "/l/";
     public static final String FENCES = "/x/";
+    public static final String DEAD = "/d/";
+    public static final String REASONS = "/r/";
+    public static final String ADDITIONS = "/n";
 
     private QueuePrefixes() {}
 }

@@ -24,6 +24,7 @@ public record DiscoveryKeys(String root) {
 
     private static final String FENCES = ".fence/";
     private static final String SETTINGS = "settings";
+    private static final String RETIRED = "retired";
 
     /** Returns the default layout, whose prefix is {@code discovery}. */
     public static DiscoveryKeys defaults() {
@@ -102,6 +103,32 @@ public record DiscoveryKeys(String root) {
     /** Returns the key of a service's settings. */
     public String settingsKey(String service) {
         return servicePrefix(service) + SETTINGS;
+    }
+
+    /**
+     * Returns the key whose write tells the members that a service is not expected to return.
+     *
+     * @hidden
+     */
+    @Internal
+    public String retirementKey(String service) {
+        return servicePrefix(service) + RETIRED;
+    }
+
+    /**
+     * Returns the service of a {@link #retirementKey}; empty for any other key.
+     *
+     * @hidden
+     */
+    @Internal
+    public Optional<String> parseRetirementKey(Bytes key) {
+        String text = key.toUtf8();
+        int slash = text.indexOf('/', rootPrefix().length());
+        return text.startsWith(rootPrefix())
+                        && slash > rootPrefix().length()
+                        && text.substring(slash + 1).equals(RETIRED)
+                ? Optional.of(text.substring(rootPrefix().length(), slash))
+                : Optional.empty();
     }
 
     /** Returns the prefix of the acknowledgements of a service's consumers. */

@@ -21,11 +21,10 @@ import dev.pharos.formats.internal.config.ConfigVersion;
 import dev.pharos.formats.internal.config.InvalidConfigException;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
+import dev.pharos.recipes.internal.telemetry.LocalProcess;
 import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -79,12 +78,7 @@ public final class ConfigFollower implements AutoCloseable {
 
         /** Returns a human-readable name of this instance. */
         default String instance() {
-            String process = "pid " + ProcessHandle.current().pid();
-            try {
-                return InetAddress.getLocalHost().getHostName() + ", " + process;
-            } catch (UnknownHostException nameless) {
-                return process;
-            }
+            return LocalProcess.host() + ", pid " + LocalProcess.pid();
         }
     }
 

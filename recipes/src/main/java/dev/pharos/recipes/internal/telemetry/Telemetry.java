@@ -5,6 +5,7 @@ import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import dev.pharos.client.Client;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.metrics.RecipeMeter;
+import dev.pharos.formats.internal.MessageEnvelope;
 import dev.pharos.wire.value.Bytes;
 import java.util.Map;
 import java.util.Optional;

@@ -20,6 +20,7 @@ import dev.pharos.wire.value.Bytes;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -92,14 +93,14 @@ final class ConsumerAckWriter {
     }
 
     /** Replaces the position of a consumer. Call {@link #write} after the last one. */
-    synchronized void move(@Nullable Position from, @Nullable Position to) {
+    synchronized void move(String process, @Nullable Position from, @Nullable Position to) {
         ConsumerGroup group =
                 groups.computeIfAbsent(requireNonNullElse(from, to).getPrefix(), ConsumerGroup::new);
         if (from != null) {
-            group.count(from.getRevision(), from.getPreserving(), -1);
+            group.count(process, from, -1);
         }
         if (to != null) {
-            group.count(to.getRevision(), to.getPreserving(), 1);
+            group.count(process, to, 1);
         }
         schedule(group);
     }
@@ -294,8 +295,9 @@ final class ConsumerAckWriter {
 
         final ByteString prefix;
 
-        /** How many consumers are at each revision. */
-        private final TreeMap<Long, Integer> revisions = new TreeMap<>();
+        /** How many consumers have each revision and name. A consumer that has not named itself has an empty name. */
+        private final TreeMap<ConsumerAck.Consumer, Integer> positions = new TreeMap<>(
+                Comparator.comparingLong(ConsumerAck.Consumer::revision).thenComparing(ConsumerAck.Consumer::name));
 
         private int consumers;
 
@@ -310,19 +312,28 @@ final class ConsumerAckWriter {
         }
 
         /** Adds a consumer, or with -1 removes it. */
-        void count(long revision, boolean isPreserving, int change) {
-            revisions.merge(revision, change, (count, more) -> count + more == 0 ? null : count + more);
+        void count(String process, Position position, int change) {
+            positions.merge(
+                    new ConsumerAck.Consumer(process, position.getRevision()),
+                    change,
+                    (count, more) -> count + more == 0 ? null : count + more);
             consumers += change;
-            preserving += isPreserving ? change : 0;
+            preserving += position.getPreserving() ? change : 0;
         }
 
         /** Returns the value that the key should have; null if the key should not exist. */
         @Nullable
         ConsumerAck desired() {
-            return consumers == 0 ? null : new ConsumerAck(revisions.firstKey(), consumers, preserving);
+            List<ConsumerAck.Consumer> slowest = positions.keySet().stream()
+                    .filter(consumer -> !consumer.name().isEmpty())
+                    .limit(ConsumerAck.MAX_NAMED)
+                    .toList();
+            return consumers == 0
+                    ? null
+                    : new ConsumerAck(positions.firstKey().revision(), consumers, preserving, slowest);
         }
 
-        /** Whether an instance may depend on the next write. The consumer counts are only informational. */
+        /** Whether an instance may depend on the next write. The counts and the names are only informational. */
         boolean isUrgent() {
             ConsumerAck desired = desired();
             return desired == null || written == null || desired.revision() > written.revision();

@@ -3,6 +3,7 @@ package dev.pharos.server.api.discovery;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.formats.internal.ConsumerAck;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.UserPermissions;
@@ -51,7 +52,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
     private static final int MAX_PREFIX_BYTES = 1024;
 
     /** The objects of a position and of its group, without the prefix. */
-    private static final int POSITION_BYTES = 512;
+    private static final int POSITION_BYTES = 640;
 
     /** The objects of a consumer and of its call. */
     private static final int CONSUMER_BYTES = 2048;
@@ -199,6 +200,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
         /** The tenant under whose name the acknowledgements are written; set by the first request. */
         private Tenant payer = DelegatedPrincipals.UNLIMITED_ADDRESSES;
 
+        private String process = "";
         private long lease;
 
         private boolean isOpen = true;
@@ -262,6 +264,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
             lease = request.getLease();
             if (account == null) {
                 payer = principals.payerFor(callAccount.tenant());
+                process = new ConsumerAck.Consumer(request.getProcess(), 0).name();
                 // All consumers of a tenant count as one connection, so they leave room for its calls.
                 account =
                         memory.open(callAccount.tenant(), ConsumerService.this).evictableBy(this::evict);
@@ -298,7 +301,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
             long bytes = POSITION_BYTES + 2L * reported.getPrefix().size();
             if (reported.getLeft()) {
                 if (before != null) {
-                    writer().move(positions.remove(before.getPrefix()), null);
+                    writer().move(process, positions.remove(before.getPrefix()), null);
                     charged.release(bytes);
                 }
                 return true;
@@ -314,7 +317,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
                     .setRevision(reported.getRevision())
                     .setPreserving(reported.getPreserving())
                     .build();
-            writer().move(positions.put(after.getPrefix(), after), after);
+            writer().move(process, positions.put(after.getPrefix(), after), after);
             return true;
         }
 
@@ -366,7 +369,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
         private void remove() {
             consumers.remove(this);
             byId.remove(id, this);
-            positions.values().forEach(position -> writer().move(position, null));
+            positions.values().forEach(position -> writer().move(process, position, null));
             positions.clear();
             if (account != null) {
                 account.close();

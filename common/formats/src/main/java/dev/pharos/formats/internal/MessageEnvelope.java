@@ -1,4 +1,4 @@
-package dev.pharos.recipes.internal.telemetry;
+package dev.pharos.formats.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
