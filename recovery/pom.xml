@@ -76,5 +76,15 @@
       <artifactId>pharos-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pharos</groupId>
+      <artifactId>pharos-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pharos</groupId>
+      <artifactId>pharos-recipes</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

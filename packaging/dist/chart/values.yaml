@@ -129,8 +129,12 @@ restore:
   fromContinuousBackup: false
   # The revision or the time to restore. Defaults to the latest state in the backup.
   to: ""
-  # Set this to the longest TTL of your locks. The restored member waits this long before it serves clients.
-  leaseWait: 60s
+  # "keep" or "revert": what happens to the counters, and to the users and passwords, that changed after "to". If a
+  # choice is needed, the restore fails, and its log lists what would go back.
+  counters: ""
+  users: ""
+  # How long the restored member waits before it serves clients. Defaults to the longest TTL of a lock in the backup.
+  leaseWait: ""
 
 # "soft" prefers different nodes for the members, "hard" requires them. Ignored if affinity is set.
 podAntiAffinity: soft

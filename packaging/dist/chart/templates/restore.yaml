@@ -58,6 +58,8 @@ spec:
             - {name: FIRST_MEMBER, value: "{{ $name }}-0={{ include "pharos.peerScheme" . }}://{{ $name }}-0.{{ include "pharos.domain" . }}:2380"}
             - {name: RESTORE_ID, value: {{ $restore.id | quote }}}
             - {name: MOMENT, value: {{ $restore.to | default "" | quote }}}
+            - {name: COUNTERS, value: {{ $restore.counters | quote }}}
+            - {name: USERS, value: {{ $restore.users | quote }}}
             - {name: LEASE_WAIT, value: {{ $restore.leaseWait | quote }}}
             {{- with .Values.env.PHAROS_HEAP }}
             - {name: PHAROS_HEAP, value: {{ . | quote }}}

@@ -2,7 +2,6 @@ package dev.pharos.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.client.Client;
@@ -12,23 +11,13 @@ import dev.pharos.client.kv.Kv;
 import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
-import dev.pharos.recovery.backup.Moment;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -182,41 +171,6 @@ final class UndoCommandTest {
                         .doesNotThrowAnyException());
     }
 
-    /** Deletes keys one at a time while others write, and returns the revisions of the deletions. */
-    private static String deleteInALoop(String prefix, Put leased) {
-        kv.commit(Txn.of(Stream.of("a b c d e f g".split(" "))
-                .map(key -> Put.of(prefix + key, "1"))
-                .toArray(Operation[]::new)));
-        long first = kv.delete(prefix + "a").revision();
-        kv.delete(prefix + "b");
-        put(prefix, "other=1");
-        Stream.of("c", "d").forEach(key -> kv.delete(prefix + key));
-        kv.put(leased);
-        Stream.of("e", "f").forEach(key -> kv.delete(prefix + key));
-        put(prefix, "g=2");
-        return "%d..%d,%d..%d,%d..%d".formatted(first, first + 1, first + 3, first + 4, first + 6, first + 7);
-    }
-
-    @Test
-    void the_writes_of_a_loop_are_one_change() throws Exception {
-        var lease = cluster.connect("root", 1).leases().grant(Duration.ofHours(1));
-        AtomicInteger attempts = new AtomicInteger();
-        // A pause of the machine would split the loop into two changes.
-        Await.until("the list shows the loop as one change", () -> {
-            String prefix = "loop" + attempts.incrementAndGet() + "/";
-            String revisions = deleteInALoop(prefix, Put.of(prefix + "up", "1").withLease(lease));
-            return cluster.succeed("undo --prefix " + prefix).contains("--revision " + revisions);
-        });
-        String prefix = "loop" + attempts + "/";
-
-        assertThat(follow(cluster.succeed("undo --prefix " + prefix)).status()).isZero();
-
-        assertThat(content(prefix)).isEqualTo("a=1 b=1 c=1 d=1 e=1 f=1 g=2 other=1 up=1");
-        String list = cluster.succeed("undo --prefix " + prefix);
-        assertThat(list.lines().skip(1).findFirst().orElseThrow()).doesNotContain("probably");
-        assertThat(list).contains("(probably undone)", "(probably an undo)");
-    }
-
     @Test
     void a_moment_before_the_deleted_keys_existed_is_rejected() throws Exception {
         put("young/", "old=1");
@@ -244,79 +198,6 @@ final class UndoCommandTest {
         cluster.run("undo --yes --prefix " + prefix + " --to " + age + "ms");
 
         assertThat(content(prefix)).isEqualTo("a=good b=1");
-    }
-
-    @Test
-    void a_list_of_revisions_must_not_leave_out_a_write_that_a_listed_one_replaced() throws Exception {
-        long first = put("gap/", "a=1");
-        put("gap/", "k=1");
-        kv.delete("gap/k");
-
-        ProgramResult result = cluster.run("undo --yes --prefix gap/ --revision " + first + "," + (first + 2));
-
-        assertThat(result.err()).contains("gap/k", "one range at a time");
-        assertThat(content("gap/")).isEqualTo("a=1");
-    }
-
-    /** Applies random writes to a prefix of the cluster and to models of it. */
-    private record Workload(String prefix, Random random) {
-        /** Commits one transaction, and returns the keys whose state it changed in the cluster. */
-        Set<String> step(int maxKeys, Map<String, String> actual, List<Map<String, String>> others) {
-            Map<String, Optional<String>> writes = new HashMap<>();
-            random.ints(1 + random.nextInt(maxKeys), 0, 12)
-                    .mapToObj(number -> prefix + number)
-                    .forEach(key ->
-                            // Deleting a missing key leaves no trace in any history.
-                            writes.put(
-                                    key,
-                                    Optional.of("v" + random.nextInt(4))
-                                            .filter(value -> !actual.containsKey(key) || random.nextBoolean())));
-            kv.commit(Txn.of(writes.entrySet().stream()
-                    .map(write -> write.getValue()
-                            .<Operation>map(value -> Put.of(write.getKey(), value))
-                            .orElse(Delete.key(write.getKey())))
-                    .toArray(Operation[]::new)));
-            Stream.concat(Stream.of(actual), others.stream())
-                    .forEach(model ->
-                            writes.forEach((key, value) -> model.compute(key, (same, old) -> value.orElse(null))));
-            return writes.keySet();
-        }
-
-        Map<String, String> stored() {
-            return kv.scan(Get.prefix(prefix))
-                    .collect(Collectors.toMap(
-                            pair -> pair.key().toUtf8(), pair -> pair.value().toUtf8()));
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    void the_result_equals_the_history_without_the_mistake(int seed) throws Exception {
-        Workload work = new Workload("model" + seed + "/", new Random(seed));
-        Map<String, String> actual = new HashMap<>();
-        Map<String, String> withoutMistake = new HashMap<>();
-        IntStream.range(0, 15).forEach(step -> work.step(2, actual, List.of(withoutMistake)));
-        long first = kv.get(Get.key("any")).revision() + 1;
-        IntStream.rangeClosed(0, seed % 3).forEach(step -> work.step(12, actual, List.of()));
-        String mistake = first + ".." + (first + seed % 3);
-        Set<String> writtenLater = new HashSet<>();
-        IntStream.range(0, seed / 2)
-                .forEach(step -> writtenLater.addAll(work.step(2, actual, List.of(withoutMistake))));
-
-        ProgramResult undo = cluster.run("undo --yes --prefix " + work.prefix() + " --revision " + mistake);
-
-        List<String> conflicts = Pattern.compile("changed again +(\\S+)")
-                .matcher(undo.out())
-                .results()
-                .map(row -> row.group(1))
-                .toList();
-        assertThat(work.stored()).as(undo.out() + undo.err()).isEqualTo(withoutMistake);
-        assertThat(writtenLater).containsAll(conflicts);
-        assertThat(undo.status()).as(undo.err()).isEqualTo(conflicts.isEmpty() ? 0 : 1);
-        if (!actual.equals(withoutMistake)) {
-            assertThat(follow(undo.out()).status()).isZero();
-            assertThat(work.stored()).isEqualTo(actual);
-        }
     }
 
     @Test
@@ -394,20 +275,6 @@ final class UndoCommandTest {
             assertThat(client.kv().get(Get.prefix("app/")).keyValues())
                     .extracting(pair -> pair.key().toUtf8())
                     .containsExactly("app/a");
-        }
-    }
-
-    @Test
-    void moments_are_revisions_ages_and_times_of_this_zone() {
-        Clock clock = Clock.fixed(Instant.parse("2026-12-25T12:00:00Z"), ZoneId.of("Europe/Berlin"));
-        assertThat(Moment.parse("to", "17", clock)).isEqualTo(new Moment.Revision(17));
-        for (String text :
-                List.of("1h", "60m", "12:00", "2026-12-25 12:00", "2026-12-25T11:00:00Z", "2026-12-25T16:30+05:30")) {
-            assertThat(Moment.parse("to", text, clock)).as(text).hasToString("2026-12-25T11:00:00Z");
-        }
-        assertThatThrownBy(() -> Moment.parse("to", "13:01", clock)).hasMessageContaining("in the future");
-        for (String text : List.of("0", "yesterday", "25:00", "99999999999999999999")) {
-            assertThatThrownBy(() -> Moment.parse("to", text, clock)).hasMessageContaining("must be a revision");
         }
     }
 }

@@ -87,7 +87,8 @@ class RecoveryFaultsTest {
                     run(
                             round % 2 == 0
                                     ? "bin/pharos cluster kill m1 m2 m3; bin/pharos cluster restore " + BACKUP + key
-                                            + LEASE_WAIT + " --to " + random.nextLong(first, last)
+                                            + LEASE_WAIT + " --counters keep --users keep --to "
+                                            + random.nextLong(first, last)
                                     : "bin/pharos cluster kill m1 m3; bin/pharos cluster recover --yes m2"
                                             + LEASE_WAIT);
                     judge.check();
@@ -160,7 +161,8 @@ class RecoveryFaultsTest {
 
     private void compare(long revision, Kv kv) throws Exception {
         Path dir = folder.resolve("restored");
-        run("bin/pharos restore --lease-wait 0s --data-dir " + dir + " --to " + revision + " --from " + BACKUP + key);
+        run("bin/pharos restore --lease-wait 0s --counters revert --users revert --data-dir " + dir + " --to "
+                + revision + " --from " + BACKUP + key);
         try (LocalCluster restored = LocalCluster.start(dir);
                 Client reader = Client.connect(restored.endpoint())) {
             for (String prefix : List.of("config/", "other/")) {

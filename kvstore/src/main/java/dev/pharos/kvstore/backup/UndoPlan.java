@@ -1,6 +1,9 @@
 package dev.pharos.kvstore.backup;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.formats.internal.RecipeKeys;
+import dev.pharos.formats.internal.RecipeKeys.LossDetector;
+import dev.pharos.formats.internal.RecipeKeys.Role;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -17,6 +20,9 @@ import java.util.function.Predicate;
  * <p>An undo reverts a <i>change</i>: one revision, several, or everything after a moment. Each key of the change gets
  * the state that it had before the change, and all other keys stay unchanged. A key that already has that state needs
  * no step, so the plan of an interrupted undo contains only the remaining steps.
+ *
+ * <p>The {@linkplain RecipeKeys keys of recipes} are left alone, because reverting them would repeat finished jobs and
+ * issue numbers twice. The exception is content that the change itself destroyed.
  *
  * @param before the pairs just before the change, in the order of their keys
  * @param now the present pairs, in the order of their keys
@@ -51,17 +57,35 @@ public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change
      * @param includes tests whether the change wrote or deleted a key
      * @param isWrittenLater tests whether something else wrote or deleted a key afterwards
      * @param deletedKeys the keys that the change deleted, as far as they are known
+     * @param lostContent the items, messages and counters that it deleted although no recipe would have
      */
     public record Change(
-            Predicate<ByteString> includes, Predicate<ByteString> isWrittenLater, Set<ByteString> deletedKeys) {
+            Predicate<ByteString> includes,
+            Predicate<ByteString> isWrittenLater,
+            Set<ByteString> deletedKeys,
+            Set<ByteString> lostContent) {
         /** Returns the change that consists of everything up to now. */
         public static Change everything(Set<ByteString> deletedKeys) {
-            return new Change(key -> true, key -> false, deletedKeys);
+            return new Change(key -> true, key -> false, deletedKeys, Set.of());
+        }
+
+        /** Returns the change between two states, for revisions whose events are not available. */
+        public static Change between(
+                Iterable<KeyValue> earlier, Iterable<KeyValue> later, Predicate<ByteString> isWrittenLater) {
+            Set<ByteString> changed = new HashSet<>();
+            LossDetector detector = new LossDetector();
+            compare(earlier, later, (key, old, current) -> {
+                if (!isSame(old, current)) {
+                    changed.add(key);
+                    detector.add(key.toStringUtf8(), !exists(current));
+                }
+            });
+            return new Change(changed::contains, isWrittenLater, Set.of(), detector.isLoss() ? changed : Set.of());
         }
 
         /** Returns the same change, but lets the undo overwrite later writes to its keys. */
         public Change ignoringLaterWrites() {
-            return new Change(includes, key -> false, deletedKeys);
+            return new Change(includes, key -> false, deletedKeys, lostContent);
         }
     }
 
@@ -71,7 +95,11 @@ public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change
     /** Returns the keys whose existence, value or lease differs between two states. */
     public static Set<ByteString> differences(Iterable<KeyValue> earlier, Iterable<KeyValue> later) {
         Set<ByteString> keys = new HashSet<>();
-        new UndoPlan(earlier, later, Change.everything(Set.of())).forEach(step -> keys.add(step.key()));
+        compare(earlier, later, (key, old, current) -> {
+            if (!isSame(old, current)) {
+                keys.add(key);
+            }
+        });
         return keys;
     }
 
@@ -88,22 +116,46 @@ public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change
 
     /** Passes each step to the consumer. Each call reads both states again, and keeps no values in memory. */
     public void forEach(Consumer<Step> steps) {
+        forEach(steps, key -> {});
+    }
+
+    /** @param skippedContent gets the differing items, messages and counters that the undo leaves alone */
+    public void forEach(Consumer<Step> steps, Consumer<ByteString> skippedContent) {
         SortedSet<ByteString> inNeitherState = new TreeSet<>(KEY_ORDER);
         inNeitherState.addAll(change.deletedKeys());
-        Cursor olds = new Cursor(before);
-        Cursor currents = new Cursor(now);
-        while (exists(olds.next) || exists(currents.next)) {
-            ByteString key = (olds.isAhead(currents) ? olds : currents).next.getKey();
-            KeyValue old = olds.take(key);
-            KeyValue current = currents.take(key);
+        compare(before, now, (key, old, current) -> {
             inNeitherState.remove(key);
             if (change.includes().test(key) && !isSame(old, current)) {
-                steps.accept(new Step(decide(key, old, current), key, old, current));
+                Role role = roleOf(exists(old) ? old : current);
+                if (role == Role.DATA
+                        || (role == Role.CONTENT && change.lostContent().contains(key))) {
+                    steps.accept(new Step(decide(key, old, current), key, old, current));
+                } else if (role == Role.CONTENT) {
+                    skippedContent.accept(key);
+                }
             }
-        }
+        });
         inNeitherState.stream()
                 .filter(change.isWrittenLater().negate())
                 .forEach(key -> steps.accept(new Step(Action.STAYS_DELETED, key, NONE, NONE)));
+    }
+
+    public static Role roleOf(KeyValue pair) {
+        return RecipeKeys.roleOf(pair.getKey().toStringUtf8(), pair.getLease());
+    }
+
+    private interface PairVisitor {
+        void visit(ByteString key, KeyValue old, KeyValue current);
+    }
+
+    /** Visits each key of either state, in order. */
+    private static void compare(Iterable<KeyValue> earlier, Iterable<KeyValue> later, PairVisitor visitor) {
+        Cursor olds = new Cursor(earlier);
+        Cursor currents = new Cursor(later);
+        while (exists(olds.next) || exists(currents.next)) {
+            ByteString key = (olds.isAhead(currents) ? olds : currents).next.getKey();
+            visitor.visit(key, olds.take(key), currents.take(key));
+        }
     }
 
     private Action decide(ByteString key, KeyValue old, KeyValue current) {

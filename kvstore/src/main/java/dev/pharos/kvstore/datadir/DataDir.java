@@ -362,6 +362,11 @@ public final class DataDir {
         return member().resolve("peer-limits");
     }
 
+    /** The file in which this member keeps the recent events of each service. */
+    public Path serviceEvents() {
+        return member().resolve("service-events");
+    }
+
     /** The file in which the console records when this member applied which revision. */
     public Path timeline() {
         return member().resolve("timeline");

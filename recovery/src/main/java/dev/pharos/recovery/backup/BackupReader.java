@@ -1,5 +1,6 @@
 package dev.pharos.recovery.backup;
 
+import com.google.common.collect.Lists;
 import dev.pharos.kvstore.bbolt.SnapshotFileDigest;
 import dev.pharos.recovery.archive.BackupArchive;
 import dev.pharos.recovery.archive.BackupArchive.DamagedFileException;
@@ -92,7 +93,7 @@ public final class BackupReader {
             }
         }
 
-        private boolean isFile() {
+        public boolean isFile() {
             return !location.contains("://") && Files.isRegularFile(RawProcessArguments.path(location));
         }
 
@@ -127,6 +128,35 @@ public final class BackupReader {
         }
     }
 
+    /** Reads the newest state that the backup can still provide, whatever is damaged or missing. */
+    static Optional<StoreImage> readNewest(Source source, WorkDirectory work, ProgressLine progress)
+            throws IOException, InterruptedException {
+        if (source.isFile()) {
+            return Optional.of(StoreImage.of(RawProcessArguments.path(source.location()), new Moment.Latest(), work));
+        }
+        try (BackupArchive archive = source.openArchive(work)) {
+            BackupReader reader = new BackupReader(archive, work, progress, ignored -> {});
+            for (BackupFile candidate : newestFirst(archive.snapshots(), reader.findLatest())) {
+                Optional<SnapshotFile> snapshot = reader.fetch(candidate);
+                if (snapshot.isPresent()) {
+                    return Optional.of(reader.follow(candidate, snapshot.get(), new Moment.Latest())
+                            .image());
+                }
+            }
+            return Optional.empty();
+        } finally {
+            progress.clear();
+        }
+    }
+
+    /** Begins with the series that was written last, even if a wrong clock has dated another one later. */
+    private static List<BackupFile> newestFirst(List<BackupFile> snapshots, Optional<BackupFile> latest) {
+        return Lists.reverse(snapshots.stream()
+                .sorted(Comparator.comparing(
+                        file -> latest.map(BackupFile::series).equals(Optional.of(file.series()))))
+                .toList());
+    }
+
     private static StoreImage readFile(Path path, Moment moment, WorkDirectory work, ProgressLine progress)
             throws IOException {
         if (moment instanceof Moment.Time) {
@@ -155,12 +185,8 @@ public final class BackupReader {
     private StoreImage read(Moment moment) throws IOException, InterruptedException {
         List<BackupFile> snapshots = requireSnapshots(archive);
         Optional<BackupFile> latest = moment instanceof Moment.Latest ? findLatest() : Optional.empty();
-        List<BackupFile> candidates = new ArrayList<>(
-                snapshots.stream().filter(file -> isAtOrBefore(file, moment)).toList());
-        // The series that was written last, even if a wrong clock has dated another one later.
-        candidates.sort(
-                Comparator.comparing(file -> latest.map(BackupFile::series).equals(Optional.of(file.series()))));
-        Collections.reverse(candidates);
+        List<BackupFile> candidates = newestFirst(
+                snapshots.stream().filter(file -> isAtOrBefore(file, moment)).toList(), latest);
         if (candidates.isEmpty()) {
             return readBeforeSnapshots(snapshots.get(0), moment);
         }

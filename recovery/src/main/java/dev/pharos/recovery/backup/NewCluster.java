@@ -30,24 +30,27 @@ import java.util.stream.Collectors;
  * @param database the database file for all members
  * @param revision the first revision of the new cluster
  * @param token for {@code --initial-cluster-token}; it keeps former members out
+ * @param remarks sentences for the operator
  */
-public record NewCluster(Path database, long revision, long keys, String token, Duration leaseWait) {
+public record NewCluster(
+        Path database, long revision, long keys, String token, Duration leaseWait, List<String> remarks) {
     /** The revision increment if the clock is unusable. No new cluster begins below this revision. */
     static final long MIN_JUMP = 1_000_000_000;
 
     private static final long MIN_CLOCK_LEAD = 1_000_000;
 
     /** Writes the database. */
-    public static NewCluster of(StoreImage image, Duration leaseWait, WorkDirectory work, ProgressLine progress)
-            throws IOException {
+    public static NewCluster of(RestorePlan plan, WorkDirectory work, ProgressLine progress) throws IOException {
+        StoreImage image = plan.image();
+        Duration leaseWait = plan.leaseWait();
         // The last revision of the old cluster, and of earlier restores of this backup, is unknown. But no cluster
         // makes a million revisions in a second, so the clock in microseconds is ahead of them all.
         long clock = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
         long known = Math.max(image.revision(), image.snapshot().revision());
         long revision = clock > known + MIN_CLOCK_LEAD ? clock : known + MIN_JUMP;
         Path database = work.newPath();
-        long keys = image.write(database, revision, leaseWait, progress);
-        return new NewCluster(database, revision, keys, "pharos-restored-" + revision, leaseWait);
+        long keys = image.write(database, revision, leaseWait, plan.kept(), progress);
+        return new NewCluster(database, revision, keys, "pharos-restored-" + revision, leaseWait, plan.remarks());
     }
 
     /**
@@ -101,7 +104,7 @@ public record NewCluster(Path database, long revision, long keys, String token, 
                         ? ""
                         : " The members wait for " + GoDuration.format(leaseWait)
                                 + " before they serve clients, so that lock holders notice first.")
-                + "\n";
+                + "\n" + remarks.stream().map(remark -> remark + "\n").collect(Collectors.joining());
     }
 
     /** Explains how other members join the member with this entry of {@code --initial-cluster}. */

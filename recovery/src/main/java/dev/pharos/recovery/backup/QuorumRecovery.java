@@ -60,9 +60,9 @@ public final class QuorumRecovery {
      * What the operator has chosen.
      *
      * @param backup is used instead of the members' data if it has more writes
-     * @param leaseWait how long the new members wait at their first start
+     * @param leaseWait how long the new members wait at their first start; empty to derive it
      */
-    public record Options(Optional<BackupReader.Source> backup, Duration leaseWait) {}
+    public record Options(Optional<BackupReader.Source> backup, Optional<Duration> leaseWait) {}
 
     public QuorumRecovery(
             Options options,
@@ -179,7 +179,7 @@ public final class QuorumRecovery {
             }
         });
         StoreImage image = newerBackup.isPresent() ? newerBackup.get() : imageOf(survivor);
-        NewCluster cluster = NewCluster.of(image, options.leaseWait(), work, progress);
+        NewCluster cluster = NewCluster.of(RestorePlan.ofNewest(image, options.leaseWait()), work, progress);
         out.accept("Recovered " + TerminalText.count(cluster.keys(), "key") + " as of " + image + ".");
         return cluster;
     }

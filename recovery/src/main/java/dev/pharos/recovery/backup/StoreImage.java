@@ -1,7 +1,9 @@
 package dev.pharos.recovery.backup;
 
 import com.google.gson.JsonObject;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import dev.pharos.kvstore.backup.BackupFeed;
 import dev.pharos.kvstore.bbolt.BoltDatabase;
 import dev.pharos.kvstore.bbolt.BucketCursor;
@@ -19,6 +21,8 @@ import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.recovery.datadir.DatabaseFileReader;
 import dev.pharos.recovery.datadir.DatabaseWriter;
 import dev.pharos.runtime.text.ProgressLine;
+import dev.pharos.wire.proto.authpb.Role;
+import dev.pharos.wire.proto.authpb.User;
 import dev.pharos.wire.proto.leasepb.Lease;
 import dev.pharos.wire.proto.pharospb.Accounts;
 import dev.pharos.wire.proto.pharospb.HistoryRecord;
@@ -38,6 +42,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,6 +120,51 @@ public record StoreImage(SnapshotFile snapshot, ChangeLog changes, long revision
         return pairs;
     }
 
+    /** Receives the records of an image in the order of their revisions, including those that were superseded. */
+    interface RecordVisitor {
+        void visit(SubRevision position, EncodedKeyValue pair, boolean isPut);
+    }
+
+    void forEachRecord(RecordVisitor visitor) {
+        try (BoltDatabase db = BoltDatabase.open(snapshot.path());
+                Records row = new Records(db)) {
+            while (row.next()) {
+                visitor.visit(KeyBucketRow.revisionOf(Bytes.wrapUnsafe(row.key)), row.pair(), row.isPut());
+            }
+        }
+    }
+
+    /** Returns the TTL in seconds of each lease that the image knows. */
+    Map<Long, Long> leaseTtls() {
+        Map<Long, Long> ttls = new HashMap<>();
+        rowsOf("lease", Lease.parser()).forEach(lease -> ttls.put(lease.getID(), lease.getTTL()));
+        ttls.putAll(changes.leaseTtls());
+        return ttls;
+    }
+
+    Accounts accounts() {
+        // The version is twice the revision, plus one if authentication is enabled.
+        return changes.accounts()
+                .orElseGet(() -> Accounts.newBuilder()
+                        .setEnabled(snapshot.accountsVersion() % 2 == 1)
+                        .setRevision(snapshot.accountsVersion() / 2)
+                        .addAllUsers(rowsOf("authUsers", User.parser()))
+                        .addAllRoles(rowsOf("authRoles", Role.parser()))
+                        .build());
+    }
+
+    private <M> List<M> rowsOf(String bucket, Parser<M> parser) {
+        List<M> messages = new ArrayList<>();
+        try (BoltDatabase db = BoltDatabase.open(snapshot.path())) {
+            for (byte[] row : DatabaseFileReader.rows(db, bucket).values()) {
+                messages.add(parser.parseFrom(row));
+            }
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new IllegalStateException("the snapshot has a damaged row in the bucket " + bucket, malformed);
+        }
+        return messages;
+    }
+
     /** Returns the pairs of a range, in the order of their keys. They must fit into the heap. */
     public Collection<EncodedKeyValue> pairs(KeyRange range) {
         Map<Bytes, EncodedKeyValue> pairs = new TreeMap<>();
@@ -138,15 +188,19 @@ public record StoreImage(SnapshotFile snapshot, ChangeLog changes, long revision
      * their keys for one more TTL.
      *
      * @param newRevision where the new cluster begins; all before it counts as compacted
+     * @param newer replaces parts of this image
      * @return the number of keys
      */
-    long write(Path file, long newRevision, Duration leaseWait, ProgressLine progress) throws IOException {
+    long write(Path file, long newRevision, Duration leaseWait, NewerState newer, ProgressLine progress)
+            throws IOException {
         try (BoltDatabase db = BoltDatabase.open(snapshot.path())) {
             BitSet kept = findLive(db, progress);
             LeaseRenumbering leases = new LeaseRenumbering(db);
             try (Records row = new Records(db)) {
                 while (row.next()) {
-                    if (kept.get(row.number) && !leases.keeps(row.pair(), leaseWait)) {
+                    if (kept.get(row.number)
+                            && (newer.counters().containsKey(row.pair().key())
+                                    || !leases.keeps(row.pair(), leaseWait))) {
                         kept.clear(row.number);
                     }
                 }
@@ -160,15 +214,32 @@ public record StoreImage(SnapshotFile snapshot, ChangeLog changes, long revision
             meta.put(StoreImport.FINISHED_COMPACTION, compacted);
             Stream.concat(
                             Stream.of(
-                                    new KeptRecords(() -> new Records(db), kept, leases),
+                                    new KeptRecords(
+                                            () -> new Records(db),
+                                            kept,
+                                            leases,
+                                            recordsOf(newer.counters(), newRevision)),
                                     leases.bucket(),
                                     new InMemoryBucket("meta", meta),
                                     new InMemoryBucket("alarm", Map.of())),
-                            changes.accounts().stream().flatMap(StoreImage::buckets))
+                            newer.accounts().or(changes::accounts).stream().flatMap(StoreImage::buckets))
                     .forEach(bucket -> buckets.put(bucket.name(), bucket));
             DatabaseWriter.write(List.copyOf(buckets.values()), file, progress);
-            return kept.cardinality();
+            return (long) kept.cardinality() + newer.counters().size();
         }
+    }
+
+    /** Returns records that create some keys in one revision. */
+    private static List<KeyBucketRow> recordsOf(Map<Bytes, Long> counters, long revision) {
+        List<KeyBucketRow> records = new ArrayList<>();
+        counters.forEach((key, value) -> records.add(new KeyBucketRow(
+                KeyBucketRow.key(Event.Kind.PUT, new SubRevision(revision, records.size())),
+                EncodedKeyValue.of(
+                                key,
+                                Bytes.fromUtf8(value.toString()),
+                                new EncodedKeyValue.Metadata(revision, revision, 1, 0))
+                        .encoded())));
+        return records;
     }
 
     /** Returns the numbers of the records that are the last put of a key which exists. */
@@ -274,7 +345,8 @@ public record StoreImage(SnapshotFile snapshot, ChangeLog changes, long revision
     }
 
     /** The bucket {@code key} of the new database. */
-    private record KeptRecords(Supplier<Records> all, BitSet kept, LeaseRenumbering leases) implements BucketRows {
+    private record KeptRecords(Supplier<Records> all, BitSet kept, LeaseRenumbering leases, List<KeyBucketRow> appended)
+            implements BucketRows {
         @Override
         public String name() {
             return "key";
@@ -283,25 +355,32 @@ public record StoreImage(SnapshotFile snapshot, ChangeLog changes, long revision
         @Override
         public BucketCursor rows() {
             Records row = all.get();
+            Iterator<KeyBucketRow> last = appended.iterator();
             return new BucketCursor() {
+                private @Nullable KeyBucketRow added;
+
                 @Override
                 public boolean next() {
-                    while (row.next()) {
+                    while (added == null && row.next()) {
                         if (kept.get(row.number)) {
                             return true;
                         }
                     }
-                    return false;
+                    if (!last.hasNext()) {
+                        return false;
+                    }
+                    added = last.next();
+                    return true;
                 }
 
                 @Override
                 public byte[] key() {
-                    return row.key;
+                    return added == null ? row.key : added.key().toByteArray();
                 }
 
                 @Override
                 public byte[] value() {
-                    return leases.renumber(row.pair()).encoded().toByteArray();
+                    return (added == null ? leases.renumber(row.pair()).encoded() : added.value()).toByteArray();
                 }
 
                 @Override

@@ -7,6 +7,8 @@ import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.client.internal.channel.RequestStream;
 import dev.pharos.client.internal.channel.StreamListener;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.formats.internal.RecipeKeys.LossDetector;
+import dev.pharos.formats.internal.RecipeKeys.Role;
 import dev.pharos.kvstore.backup.UndoPlan;
 import dev.pharos.recovery.backup.LiveCluster;
 import dev.pharos.recovery.backup.Moment;
@@ -17,10 +19,12 @@ import dev.pharos.wire.proto.etcdserverpb.WatchProgressRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
+import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -59,14 +63,17 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
      * Passes on all events after a revision, with their previous values. Puts that change neither the value nor the
      * lease are included.
      *
+     * @param traffic gets the ordinary writes of the recipes instead
      * @return the oldest revision whose state is still available, if the history after {@code revision} is compacted.
      *     The events may then be incomplete.
      */
-    OptionalLong read(long revision, Consumer<Event> events) throws InterruptedException {
+    OptionalLong read(long revision, Consumer<Event> events, Consumer<Event> traffic) throws InterruptedException {
         if (revision >= present) {
             return OptionalLong.empty();
         }
-        OptionalLong compacted = watch(revision, events);
+        TrafficFilter filter = new TrafficFilter(events, traffic);
+        OptionalLong compacted = watch(revision, filter);
+        filter.endRevision();
         // A watch may start at the compact revision, but the events of that revision have lost their previous values.
         return compacted.isPresent() || new KeyPages(cluster, range, revision).isAvailable()
                 ? compacted
@@ -125,39 +132,105 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
 
     /** Returns which keys some revisions changed, and which of them were written again. Empty if that is compacted. */
     public Optional<UndoPlan.Change> changeOf(Revisions revisions) throws InterruptedException {
-        Set<ByteString> changed = new HashSet<>();
-        Set<ByteString> writtenLater = new HashSet<>();
-        Set<ByteString> writtenBetween = new HashSet<>();
-        Set<ByteString> deleted = new HashSet<>();
-        OptionalLong compacted = read(revisions.first() - 1, event -> {
+        ChangeCollector change = new ChangeCollector(revisions);
+        if (read(revisions.first() - 1, change::add, change::addTraffic).isPresent()) {
+            return Optional.empty();
+        }
+        if (change.changed.isEmpty()) {
+            throw ExitException.error("revision " + revisions
+                    + (change.hasTraffic
+                            ? " is ordinary traffic of locks, queues, counters or registrations, which is never reverted"
+                            : " changed no key with this prefix")
+                    + "; to list the changes, omit --revision");
+        }
+        return Optional.of(new UndoPlan.Change(
+                change.changed::contains, change.writtenLater::contains, change.deleted, change.deleted));
+    }
+
+    /** Collects the keys of some revisions, and what happened to them later. */
+    private static final class ChangeCollector {
+        final Set<ByteString> changed = new HashSet<>();
+        final Set<ByteString> writtenLater = new HashSet<>();
+        final Set<ByteString> deleted = new HashSet<>();
+        boolean hasTraffic;
+
+        private final Set<ByteString> writtenBetween = new HashSet<>();
+        private final Revisions revisions;
+
+        ChangeCollector(Revisions revisions) {
+            this.revisions = revisions;
+        }
+
+        void add(Event event) {
             ByteString key = event.getKv().getKey();
-            boolean isEffective = !UndoPlan.isSame(event.getPrevKv(), event.getKv());
-            if (!revisions.contains(event.getKv().getModRevision())) {
-                if (changed.contains(key)) {
-                    writtenLater.add(key);
-                }
-                if (isEffective && event.getKv().getModRevision() < revisions.last()) {
-                    writtenBetween.add(key);
-                }
-            } else if (isEffective) {
+            long revision = event.getKv().getModRevision();
+            if (!revisions.contains(revision)) {
+                addOther(event);
+            } else if (!UndoPlan.isSame(event.getPrevKv(), event.getKv())) {
                 if (writtenBetween.contains(key)) {
-                    throw new IllegalStateException("nothing was changed: a revision that is not in the list wrote "
-                            + key.toStringUtf8() + " before revision "
-                            + event.getKv().getModRevision() + " did. Revert one range at a time, newest first");
+                    throw new IllegalStateException("nothing was changed: " + key.toStringUtf8()
+                            + " was also written by something that is not reverted, before revision " + revision
+                            + ". Revert one range at a time, newest first, or only revision " + revision);
                 }
                 changed.add(key);
                 if (isPermanentDeletion(event)) {
                     deleted.add(key);
                 }
             }
-        });
-        if (compacted.isEmpty() && changed.isEmpty()) {
-            throw ExitException.error("revision " + revisions + " changed no key with this prefix; to list the"
-                    + " changes, omit --revision");
         }
-        return compacted.isPresent()
-                ? Optional.empty()
-                : Optional.of(new UndoPlan.Change(changed::contains, writtenLater::contains, deleted));
+
+        void addTraffic(Event event) {
+            hasTraffic |= revisions.contains(event.getKv().getModRevision());
+            addOther(event);
+        }
+
+        private void addOther(Event event) {
+            KeyValue pair = event.getKv();
+            if (changed.contains(pair.getKey())) {
+                writtenLater.add(pair.getKey());
+            }
+            if (pair.getModRevision() < revisions.last() && !UndoPlan.isSame(event.getPrevKv(), pair)) {
+                writtenBetween.add(pair.getKey());
+            }
+        }
+    }
+
+    /** Separates the recipes' own writes from all others. Whether a deletion is theirs depends on its whole revision. */
+    private static final class TrafficFilter implements Consumer<Event> {
+        private final Consumer<Event> others;
+        private final Consumer<Event> traffic;
+        private final List<Event> deletedContent = new ArrayList<>();
+        private LossDetector detector = new LossDetector();
+        private long revision;
+
+        TrafficFilter(Consumer<Event> others, Consumer<Event> traffic) {
+            this.others = others;
+            this.traffic = traffic;
+        }
+
+        @Override
+        public void accept(Event event) {
+            if (event.getKv().getModRevision() != revision) {
+                endRevision();
+                revision = event.getKv().getModRevision();
+            }
+            boolean isDeletion = event.getType() == Event.EventType.DELETE;
+            detector.add(event.getKv().getKey().toStringUtf8(), isDeletion);
+            Role role = UndoPlan.roleOf(isDeletion && event.hasPrevKv() ? event.getPrevKv() : event.getKv());
+            if (role == Role.CONTENT && isDeletion) {
+                deletedContent.add(event.toBuilder()
+                        .setPrevKv(event.getPrevKv().toBuilder().clearValue())
+                        .build());
+            } else {
+                (role == Role.DATA ? others : traffic).accept(event);
+            }
+        }
+
+        void endRevision() {
+            deletedContent.forEach(detector.isLoss() ? others : traffic);
+            deletedContent.clear();
+            detector = new LossDetector();
+        }
     }
 
     static boolean isPermanentDeletion(Event event) {

@@ -1,8 +1,12 @@
 package dev.pharos.recovery.undo;
 
+import com.google.common.base.Strings;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
+import dev.pharos.formats.internal.RecipeKeys.Role;
 import dev.pharos.kvstore.backup.UndoPlan;
 import dev.pharos.runtime.text.AlignedColumns;
 import dev.pharos.wire.proto.mvccpb.Event;
@@ -31,13 +35,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of a prefix, grouped as an operator would see them. A change is one revision, or a series of similar
- * revisions in quick succession, as a script that handles one key at a time produces. Keys with leases are left out,
- * because applications change them all the time and an undo never touches them.
+ * revisions in quick succession, as a script that handles one key at a time produces. Keys with leases and the traffic
+ * of recipes are left out, because applications change them all the time and an undo never touches them.
  *
  * <p>Only the newest and the most damaging changes are kept, so a long history needs little memory. Not thread-safe.
  */
 public final class RecentChanges {
     private static final int MAX_LISTED = 20;
+    private static final int MAX_CANDIDATES = 200;
+    private static final int MAX_CHANGES_PER_KEY = 3;
+    private static final int MAX_SHOWN_RANGES = 3;
+
+    /** A key that is overwritten more often than this is an application's working state. */
+    private static final int MAX_EDITS = 10;
+
     private static final int MIN_SERIES = 5;
     private static final int MAX_SERIES = 200_000;
     private static final int MAX_RANGES = 1000;
@@ -56,6 +67,9 @@ public final class RecentChanges {
     private final Map<Counts, Series> openSeries = new HashMap<>();
     private final Set<ByteString> deletedKeys = new HashSet<>();
 
+    /** How often each key was overwritten, for a limited number of keys. */
+    private final Multiset<ByteString> overwrites = HashMultiset.create();
+
     /** Remarks about the changes that were undone, and about those that undid them. */
     private final Map<Change, String> notes = new HashMap<>();
 
@@ -63,6 +77,7 @@ public final class RecentChanges {
     private long previousRevision;
     private long revisionCount;
     private long changeCount;
+    private OptionalLong lastLoss = OptionalLong.empty();
     private OptionalLong compactedAt = OptionalLong.empty();
 
     /** The numbers of keys that a change affected. */
@@ -143,7 +158,7 @@ public final class RecentChanges {
         while (true) {
             RecentChanges recent = new RecentChanges();
             recent.compactedAt = compactedAt;
-            compactedAt = history.read(compactedAt.orElse(revision), event -> recent.add(event, times));
+            compactedAt = history.read(compactedAt.orElse(revision), event -> recent.add(event, times), traffic -> {});
             if (compactedAt.isEmpty()) {
                 recent.endRevision();
                 recent.openSeries.values().forEach(Series::end);
@@ -167,10 +182,15 @@ public final class RecentChanges {
         if (UndoPlan.isSame(event.getPrevKv(), pair)) {
             return;
         }
-        if (KeyHistory.isPermanentDeletion(event)) {
+        if (UndoPlan.roleOf(pair) == Role.CONTENT) {
+            lastLoss = OptionalLong.of(revision);
+        } else if (KeyHistory.isPermanentDeletion(event)) {
             deletedKeys.add(pair.getKey());
         }
         long version = pair.getVersion();
+        if (version > 1 && (overwrites.elementSet().size() < MAX_SERIES || overwrites.contains(pair.getKey()))) {
+            overwrites.add(pair.getKey());
+        }
         Counts counts = new Counts(version == 0 ? 1 : 0, version > 1 ? 1 : 0, version == 1 ? 1 : 0);
         Change change = new Change(Revisions.of(revision, revision), times.apply(revision), counts, pair.getKey());
         unfinishedRevision = unfinishedRevision == null ? change : unfinishedRevision.plus(change);
@@ -206,10 +226,26 @@ public final class RecentChanges {
         changeCount++;
         for (NavigableSet<Change> best : List.of(newest, worst)) {
             best.add(change);
-            if (best.size() > MAX_LISTED) {
-                best.pollFirst();
+            if (isRoutine(change)) {
+                best.stream()
+                        .filter(other -> isRoutine(other) && other.firstKey.equals(change.firstKey))
+                        .sorted(BY_AGE.reversed())
+                        .skip(MAX_CHANGES_PER_KEY)
+                        .toList()
+                        .forEach(best::remove);
             }
         }
+        if (newest.size() > MAX_LISTED) {
+            newest.pollFirst();
+        }
+        if (worst.size() > MAX_CANDIDATES) {
+            worst.remove(worst.stream().filter(this::isRoutine).findFirst().orElseGet(worst::first));
+        }
+    }
+
+    /** Returns whether a change deletes nothing, and begins with a key that is written all the time. */
+    private boolean isRoutine(Change change) {
+        return change.counts.deleted == 0 && overwrites.count(change.firstKey) > MAX_EDITS;
     }
 
     /** Deletions do the most damage, and new keys the least. */
@@ -224,8 +260,8 @@ public final class RecentChanges {
 
     /** Finds pairs of a change and its undo by one of their keys, so that neither is taken for the mistake. */
     private void noteUndos(KeyHistory history) {
-        for (Change undo : Stream.concat(worst.stream(), newest.stream())
-                .filter(change -> change.counts.deleted == 0)
+        for (Change undo : Stream.concat(worst.descendingSet().stream().limit(MAX_LISTED), newest.stream())
+                .filter(change -> change.counts.deleted == 0 && !isRoutine(change))
                 .toList()) {
             worst.stream()
                     .filter(change -> change.revisions.last() < undo.revisions.first()
@@ -250,6 +286,16 @@ public final class RecentChanges {
         return deletedKeys;
     }
 
+    /** Returns the last revision that destroyed items of queues, messages or counters. */
+    public OptionalLong lastLoss() {
+        return lastLoss;
+    }
+
+    /** Returns whether the first of the listed changes stands out from the constant writes of applications. */
+    public boolean hasLikelyMistake() {
+        return revisionCount > 0 && !isRoutine(listed().get(0));
+    }
+
     /** Returns the revision at which the list begins, if earlier changes are missing because of a compaction. */
     public OptionalLong compactedAt() {
         return compactedAt;
@@ -260,16 +306,31 @@ public final class RecentChanges {
         return listed().get(0).revisions;
     }
 
-    /** Returns the likely mistake, and then the newest of the other changes. */
+    /** Returns the likely mistake, and then the largest deletions and the newest of the other changes, by their age. */
     private List<Change> listed() {
-        Stream<Change> mistake = worst.stream()
-                .max(Comparator.comparing((Change change) -> !notes.containsKey(change))
-                        .thenComparing(bySuspicion))
-                .stream();
-        return Stream.concat(mistake, newest.descendingSet().stream())
-                .distinct()
-                .limit(MAX_LISTED)
+        List<Change> ranked = worst.stream()
+                .sorted(Comparator.comparing((Change change) -> !isRoutine(change))
+                        .thenComparing(change -> !notes.containsKey(change))
+                        .thenComparing(bySuspicion)
+                        .reversed())
                 .toList();
+        Stream<Change> deletions = worst.stream()
+                .filter(change -> change.counts.deleted > 0)
+                .sorted(Comparator.comparingLong((Change change) -> change.counts.deleted)
+                        .thenComparing(BY_AGE)
+                        .reversed())
+                .limit(MAX_LISTED / 2);
+        Stream<Change> others = Stream.concat(deletions, newest.descendingSet().stream())
+                .filter(change -> !change.equals(ranked.get(0)))
+                .distinct()
+                .limit(MAX_LISTED - 1)
+                .sorted(BY_AGE.reversed());
+        return Stream.concat(ranked.stream().limit(1), others).toList();
+    }
+
+    private String noteOn(Change change) {
+        return notes.getOrDefault(
+                change, isRoutine(change) ? "written " + overwrites.count(change.firstKey) + " times" : "");
     }
 
     public String text() {
@@ -279,18 +340,20 @@ public final class RecentChanges {
         for (Change change : listed()) {
             Counts counts = change.counts;
             table.row(
-                    change.revisions.toString(),
+                    change.revisions.rangeCount() > MAX_SHOWN_RANGES
+                            ? "some of " + change.revisions.first() + ".." + change.revisions.last()
+                            : change.revisions.toString(),
                     change.time.map(format::format).orElse(""),
                     Long.toString(counts.deleted),
                     Long.toString(counts.overwritten),
                     Long.toString(counts.created),
                     change.firstKey.toStringUtf8()
                             + (counts.total() > 1 ? " and " + (counts.total() - 1) + " more" : "")
-                            + (notes.containsKey(change) ? " (" + notes.get(change) + ")" : ""));
+                            + (noteOn(change).isEmpty() ? "" : " (" + noteOn(change) + ")"));
         }
-        long omitted = changeCount - MAX_LISTED;
+        long omitted = changeCount - listed().size();
         return table
-                + (omitted > 0 ? omitted + " older changes are not shown. A longer prefix narrows the list.\n" : "");
+                + (omitted > 0 ? omitted + " other changes are not shown. A longer prefix narrows the list.\n" : "");
     }
 
     public JsonObject json() {
@@ -303,7 +366,7 @@ public final class RecentChanges {
             row.addProperty("overwritten", change.counts.overwritten);
             row.addProperty("created", change.counts.created);
             row.addProperty("firstKey", change.firstKey.toStringUtf8());
-            row.addProperty("note", notes.get(change));
+            row.addProperty("note", Strings.emptyToNull(noteOn(change)));
             rows.add(row);
         }
         JsonObject json = new JsonObject();

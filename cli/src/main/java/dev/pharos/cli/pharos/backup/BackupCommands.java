@@ -18,10 +18,13 @@ import dev.pharos.recovery.backup.BackupReader;
 import dev.pharos.recovery.backup.ContinuousBackup;
 import dev.pharos.recovery.backup.ContinuousBackup.Schedule;
 import dev.pharos.recovery.backup.Moment;
+import dev.pharos.recovery.backup.RestorePlan;
+import dev.pharos.recovery.backup.RestorePlan.Choice;
 import dev.pharos.recovery.backup.StoreImage;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.AlignedColumns;
+import dev.pharos.wire.internal.GoDuration;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -38,12 +41,17 @@ public final class BackupCommands {
             "encryption-key-file", "", "file with the encryption key; generate one with: openssl rand -base64 32");
     public static final Flag TO_MOMENT = Flag.string("to", "", "point to restore (default: latest): " + Moment.FORMS);
 
-    /** As long as the sessions of etcd's Go client, the longest default that we know of. */
-    public static final Flag LEASE_WAIT = Flag.duration(
+    public static final Flag LEASE_WAIT = Flag.string(
             "lease-wait",
-            "60s",
-            "how long the new members wait before they serve clients; use the longest TTL of your locks,"
-                    + " or 0s if the old cluster has been down for longer than that TTL");
+            "",
+            "how long the new members wait before they serve clients (default: the longest TTL of a lock, and at"
+                    + " least 1m); use 0s if the old cluster has been down for longer than that");
+
+    public static final Flag COUNTERS = Flag.string(
+            "counters", "", "keep or revert: what happens to the counters that changed after the restored point");
+
+    public static final Flag USERS =
+            Flag.string("users", "", "keep or revert: the same for users, passwords and permissions");
 
     static final Flag FROM = Flag.string(
             "from", "", "backup to read: a directory, s3://BUCKET/PREFIX, or a file from etcdctl snapshot save");
@@ -101,15 +109,32 @@ public final class BackupCommands {
                 .orElse(new Moment.Latest());
     }
 
-    public static Duration leaseWait(RunningCommand command) {
-        Duration leaseWait = command.arguments().duration(LEASE_WAIT.name());
-        if (leaseWait.isNegative()) {
-            throw ExitException.badArguments("--lease-wait must not be negative");
-        }
-        return leaseWait;
+    /** Reads the moment of {@code --to}, and applies the flags that say what happens to newer state. */
+    public static RestorePlan planRestore(RunningCommand command, String location, WorkDirectory work)
+            throws IOException, InterruptedException {
+        RestorePlan.Options options = new RestorePlan.Options(
+                moment(command), choice(command, COUNTERS), choice(command, USERS), leaseWait(command));
+        return RestorePlan.read(source(command, location), options, work, command.progress(), command::printDiagnostic);
     }
 
-    private static Duration age(RunningCommand command, String flag) {
+    private static Optional<Choice> choice(RunningCommand command, Flag flag) {
+        return command.arguments().optionalString(flag.name()).map(text -> switch (text) {
+            case "keep" -> Choice.KEEP;
+            case "revert" -> Choice.REVERT;
+            default -> throw ExitException.badArguments("--" + flag.name() + " must be keep or revert, not " + text);
+        });
+    }
+
+    public static Optional<Duration> leaseWait(RunningCommand command) {
+        return command.arguments().optionalString(LEASE_WAIT.name()).map(text -> {
+            if (!text.matches("0|(\\d+(\\.\\d+)?(ms|s|m|h))+")) {
+                throw ExitException.badArguments("--lease-wait must be a duration such as 0s, 90s or 5m, not " + text);
+            }
+            return GoDuration.parse(text);
+        });
+    }
+
+    static Duration age(RunningCommand command, String flag) {
         String text = command.arguments().string(flag);
         try {
             Duration age = Moment.parseAge(text);

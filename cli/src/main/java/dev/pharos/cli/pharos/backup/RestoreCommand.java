@@ -11,12 +11,13 @@ import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.kvstore.cluster.InitialCluster;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.recovery.archive.WorkDirectory;
-import dev.pharos.recovery.backup.Moment;
 import dev.pharos.recovery.backup.NewCluster;
+import dev.pharos.recovery.backup.RestorePlan;
 import dev.pharos.recovery.backup.StoreImage;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.ByteText;
+import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.runtime.text.TerminalText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,6 +44,8 @@ public final class RestoreCommand implements Command {
                 BackupCommands.FROM,
                 BackupCommands.TO_MOMENT,
                 BackupCommands.KEY_FILE,
+                BackupCommands.COUNTERS,
+                BackupCommands.USERS,
                 BackupCommands.LEASE_WAIT,
                 Flag.string("data-dir", "restored", "new data directory; for several members, the parent directory"),
                 Flag.string("wal-dir", "", "separate, empty WAL directory, if you restore a single member"),
@@ -67,10 +70,10 @@ public final class RestoreCommand implements Command {
                     "--wal-dir requires a single member; omit it, and move each member/wal directory afterwards");
         }
         dirs.values().forEach(dir -> requireUnused(DataDir.at(dir, walDir)));
-        Moment moment = BackupCommands.moment(command);
         try (WorkDirectory work = WorkDirectory.create(command.processContext().environment())) {
-            StoreImage image = BackupCommands.read(command, BackupCommands.required(command, "from"), moment, work);
-            NewCluster cluster = NewCluster.of(image, BackupCommands.leaseWait(command), work, command.progress());
+            RestorePlan plan = BackupCommands.planRestore(command, BackupCommands.required(command, "from"), work);
+            StoreImage image = plan.image();
+            NewCluster cluster = NewCluster.of(plan, work, command.progress());
             for (Map.Entry<String, Path> dir : dirs.entrySet()) {
                 cluster.writeMember(dir.getValue(), walDir, dir.getKey(), members, command.progress());
             }
@@ -137,6 +140,8 @@ public final class RestoreCommand implements Command {
         JsonObject json = image.toJson();
         json.addProperty("newRevision", cluster.revision());
         json.addProperty("keys", cluster.keys());
+        json.addProperty("leaseWaitSeconds", cluster.leaseWait().toSeconds());
+        json.add("remarks", JsonBuilder.toJson(cluster.remarks()));
         JsonObject paths = new JsonObject();
         dirs.forEach((name, dir) -> paths.addProperty(name, dir.toString()));
         json.add("dataDirs", paths);

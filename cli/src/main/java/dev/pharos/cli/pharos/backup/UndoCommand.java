@@ -3,14 +3,13 @@ package dev.pharos.cli.pharos.backup;
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import com.google.protobuf.ByteString;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Confirmation;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
-import dev.pharos.cli.pharos.operate.ConsolePages;
+import dev.pharos.cli.pharos.services.ConsolePages;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.model.CallFailedException;
@@ -141,10 +140,13 @@ public final class UndoCommand {
                         "The history up to revision " + revision + " is compacted, so earlier changes are not listed."
                                 + " To restore older values, use --to with --from BACKUP."));
         if (recent.revisionCount() == 0) {
-            throw ExitException.error("the available history has no changes under this prefix since " + start
-                    + ", except to keys with leases. Check the prefix, or look further back with --since");
+            throw ExitException.error(
+                    "the available history has no changes under this prefix since " + start
+                            + ", except to keys with leases and by recipes. Check the prefix, or look further back with --since");
         }
-        String advice = "The likely mistake is listed first. To revert it, run: " + revertCommand(recent);
+        String advice = recent.hasLikelyMistake()
+                ? "The likely mistake is listed first. To revert it, run: " + revertCommand(recent)
+                : "No change stands out, because these keys are written all the time. To revert one, add --revision.";
         cluster.print(() -> recent.text() + advice + "\n", recent::json);
         if (isTrue(Confirmation.YES.name())) {
             throw failure("nothing was changed, because --yes requires --revision or --to. " + advice);
@@ -179,12 +181,12 @@ public final class UndoCommand {
             throw ExitException.badArguments("the cluster has compacted these revisions; revert one range at a time");
         }
         State after = readForRevert(revisions.last());
-        Set<ByteString> changed = UndoPlan.differences(before.pairs(), after.pairs());
-        if (changed.isEmpty()) {
+        if (UndoPlan.differences(before.pairs(), after.pairs()).isEmpty()) {
             throw ExitException.error("revision " + revisions + " changed no key with this prefix");
         }
         cluster.warn("The history is compacted, so keys that were later created and deleted again appear unchanged.");
-        return new UndoPlan.Change(changed::contains, UndoPlan.differences(after.pairs(), now)::contains, Set.of());
+        return UndoPlan.Change.between(
+                before.pairs(), after.pairs(), UndoPlan.differences(after.pairs(), now)::contains);
     }
 
     private void reset(Moment moment) throws IOException, InterruptedException {
@@ -206,6 +208,10 @@ public final class UndoCommand {
             warnOfOtherWork(moment, before.revision(), since);
         }
         apply(plan, preview, "--to " + before.revision());
+        since.lastLoss().ifPresent(loss -> {
+            throw failure("revision " + loss + " deleted items of queues, messages or counters, which --to does not"
+                    + " restore. To restore them, run: " + commandWith("--revision " + loss));
+        });
     }
 
     /** An age moves with the clock. When a command is repeated, the only change since then may be its own first run. */
@@ -219,7 +225,7 @@ public final class UndoCommand {
     /** A time is only an estimate of the mistake, so it is accepted only if an operator reviews the plan. */
     private void warnOfOtherWork(Moment moment, long revision, RecentChanges since) {
         String alternative =
-                since.revisionCount() == 0 ? "" : " To revert only the likely mistake, run: " + revertCommand(since);
+                since.hasLikelyMistake() ? " To revert only the likely mistake, run: " + revertCommand(since) : "";
         cluster.warn("This discards every change since revision " + revision + ", including correct changes."
                 + (since.revisionCount() == 0 ? "" : "\n" + since.text().stripTrailing()));
         if (isUnattended() && moment instanceof Moment.Time) {
@@ -282,7 +288,12 @@ public final class UndoCommand {
 
     private Preview preview(UndoPlan plan, State before) {
         Preview preview = new Preview(before.revision());
-        plan.forEach(preview::add);
+        long[] skipped = {0};
+        plan.forEach(preview::add, key -> skipped[0]++);
+        if (skipped[0] > 0) {
+            cluster.warn("Queues, topics and counters stay as they are (" + keys(skipped[0])
+                    + " differ), so that no job is repeated and no number is issued twice.");
+        }
         if (!CommonFlags.isJsonOutput(command.arguments())) {
             cluster.print(preview::text, JsonObject::new);
         } else if (!isTrue(Confirmation.YES.name())) {

@@ -15,8 +15,11 @@ import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.mvcc.CurrentRow;
 import dev.pharos.recovery.archive.WorkDirectory;
+import dev.pharos.recovery.backup.BackupFreshness;
+import dev.pharos.recovery.backup.BackupReader;
 import dev.pharos.recovery.backup.Moment;
 import dev.pharos.recovery.backup.NewCluster;
+import dev.pharos.recovery.backup.RestorePlan;
 import dev.pharos.recovery.backup.StoreImage;
 import dev.pharos.recovery.undo.KeyPages;
 import dev.pharos.runtime.text.ProgressLine;
@@ -24,6 +27,7 @@ import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.KeyRange;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -38,10 +42,13 @@ final class VerifyCommand implements Command {
                 "--from BACKUP",
                 """
                 Restores a backup into a temporary directory, and compares a hash of its keys with the cluster's
-                The cluster must not have compacted that revision. The exit status is 0 only if the hashes match.""",
+                The exit status is 0 only if the hashes match and, without --to, the backup still follows the cluster.
+                The cluster must not have compacted the revision.""",
                 BackupCommands.FROM,
                 BackupCommands.TO_MOMENT,
                 BackupCommands.KEY_FILE,
+                Flag.string(
+                        "max-age", "", "for periodic backups: accept one that ends at most this long ago, such as 25h"),
                 Flag.bool("offline", "only restore the backup and verify its checksums; needs no cluster"));
     }
 
@@ -49,15 +56,30 @@ final class VerifyCommand implements Command {
     public void run(RunningCommand command) throws IOException, InterruptedException {
         ServicesContext.positional(command, 0, 0);
         Moment moment = BackupCommands.moment(command);
+        Optional<Duration> maxAge =
+                command.arguments().optionalString("max-age").map(given -> BackupCommands.age(command, "max-age"));
         try (ServicesContext cluster = ServicesContext.connect(command);
                 WorkDirectory work =
                         WorkDirectory.create(command.processContext().environment())) {
-            StoreImage image = BackupCommands.read(command, BackupCommands.required(command, "from"), moment, work);
+            String location = BackupCommands.required(command, "from");
+            StoreImage image = BackupCommands.read(command, location, moment, work);
             ProgressLine progress = command.progress();
             KeysHash restored = restore(image, work, progress);
             boolean isCompared = !command.arguments().isTrue("offline");
+            BackupReader.Source source = BackupCommands.source(command, location);
+            BackupFreshness freshness = new BackupFreshness(source, work, Clock.systemUTC());
+            boolean mustFollow = isCompared && maxAge.isEmpty() && moment instanceof Moment.Latest && !source.isFile();
+            // An old backup is the likely reason why the comparison would fail.
+            if (maxAge.isPresent() || mustFollow) {
+                freshness.requireYoungerThan(maxAge.orElse(BackupFreshness.MAX_SILENCE));
+            }
             if (isCompared) {
                 compare(restored, image, cluster, progress);
+            }
+            if (mustFollow) {
+                progress.show("waiting for the backup to store the latest changes");
+                freshness.requireProgress(
+                        KeyPages.present(cluster.liveCluster(), KeyRange.all()).revision(), BackupFreshness.WAIT);
             }
             progress.clear();
             JsonObject json = image.toJson();
@@ -68,7 +90,7 @@ final class VerifyCommand implements Command {
                     () -> "The backup restores " + image + ": " + restored + ".\n"
                             + (isCompared
                                     ? "This matches the cluster at that revision.\n"
-                                    : "The backup was not compared with a cluster.\n"),
+                                    : "The backup was not compared with a cluster, and may have stopped.\n"),
                     () -> json);
         }
     }
@@ -76,7 +98,7 @@ final class VerifyCommand implements Command {
     private static KeysHash restore(StoreImage image, WorkDirectory work, ProgressLine progress) throws IOException {
         DataDir dir = DataDir.at(work.newPath(), Optional.empty());
         // Without a wait, the keys of all leases are kept.
-        NewCluster.of(image, Duration.ZERO, work, progress)
+        NewCluster.of(RestorePlan.unchanged(image), work, progress)
                 .writeMember(dir.root(), Optional.empty(), "verify", "verify=http://127.0.0.1:2380", progress);
         progress.show("building the store");
         dir.lock(Duration.ZERO, BackendOptions.defaults()).close();

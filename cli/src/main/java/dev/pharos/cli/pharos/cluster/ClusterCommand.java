@@ -208,6 +208,8 @@ public final class ClusterCommand implements Command {
                         ClusterOperations::restore,
                         BackupCommands.TO_MOMENT,
                         BackupCommands.KEY_FILE,
+                        BackupCommands.COUNTERS,
+                        BackupCommands.USERS,
                         BackupCommands.LEASE_WAIT),
                 command(
                                 "recover",

@@ -14,7 +14,7 @@ import dev.pharos.kvstore.offline.StoppedMember;
 import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.recovery.backup.NewCluster;
 import dev.pharos.recovery.backup.QuorumRecovery;
-import dev.pharos.recovery.backup.StoreImage;
+import dev.pharos.recovery.backup.RestorePlan;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.TerminalText;
@@ -320,10 +320,9 @@ final class ClusterOperations implements AutoCloseable {
         }
         directory.members().forEach(member -> requireDead(member, "stop all members first (pharos cluster stop)"));
         try (WorkDirectory work = WorkDirectory.create(command.processContext().environment())) {
-            StoreImage image = BackupCommands.read(
-                    command, ByteText.ofUnicode(words.get(0)), BackupCommands.moment(command), work);
-            NewCluster cluster = NewCluster.of(image, BackupCommands.leaseWait(command), work, command.progress());
-            report("Restored " + TerminalText.count(cluster.keys(), "key") + " as of " + image + ".");
+            RestorePlan plan = BackupCommands.planRestore(command, ByteText.ofUnicode(words.get(0)), work);
+            NewCluster cluster = NewCluster.of(plan, work, command.progress());
+            report("Restored " + TerminalText.count(cluster.keys(), "key") + " as of " + plan.image() + ".");
             if (size == 0) {
                 createMembers(count);
             }

@@ -89,10 +89,7 @@ final class UndoPage {
         }
         return read(request, past.at(past.revision() - 1), range)
                 .map(before -> new UndoPlan(
-                        before,
-                        now.get(),
-                        new UndoPlan.Change(
-                                UndoPlan.differences(before, then.get())::contains, writtenLater::contains, Set.of())));
+                        before, now.get(), UndoPlan.Change.between(before, then.get(), writtenLater::contains)));
     }
 
     private static Optional<List<KeyValue>> read(PageRequest request, KeyReader keys, KeyRange range) {

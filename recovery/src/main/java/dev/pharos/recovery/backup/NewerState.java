@@ -1,0 +1,147 @@
+package dev.pharos.recovery.backup;
+
+import com.google.common.collect.MapDifference;
+import com.google.common.collect.Maps;
+import com.google.common.primitives.Longs;
+import dev.pharos.formats.internal.RecipeKeys;
+import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.kvstore.model.Event.SubRevision;
+import dev.pharos.wire.proto.authpb.Role;
+import dev.pharos.wire.proto.authpb.User;
+import dev.pharos.wire.proto.pharospb.Accounts;
+import dev.pharos.wire.value.Bytes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a backup has after the restored point, and must not go back unnoticed: a counter would issue its numbers again,
+ * and a retired password would be valid again.
+ *
+ * @param counters the newer values
+ * @param accounts all users and roles, if they have changed
+ */
+record NewerState(SortedMap<Bytes, Long> counters, Optional<Accounts> accounts) {
+    static final NewerState NONE = new NewerState(Collections.emptySortedMap(), Optional.empty());
+
+    private static final int MAX_DIGITS = 20;
+
+    /** Compares the restored point with the newest state of its backup. */
+    static NewerState between(StoreImage restored, StoreImage newest) {
+        Set<Bytes> keys = countersIn(restored);
+        keys.addAll(countersIn(newest));
+        SortedMap<Bytes, Long> counters = new TreeMap<>();
+        // A counter starts from zero after a deletion, which may be the mistake. Its higher value is then the safe one.
+        Map<Bytes, Long> beforeDeletion = new HashMap<>();
+        newest.forEachRecord((position, pair, isPut) -> {
+            if (position.revision() > restored.revision() && keys.contains(pair.key())) {
+                if (isPut) {
+                    numberIn(pair).ifPresent(number -> counters.put(pair.key(), number));
+                } else if (counters.containsKey(pair.key())) {
+                    beforeDeletion.merge(pair.key(), counters.get(pair.key()), Math::max);
+                } else {
+                    beforeDeletion.put(pair.key(), Long.MIN_VALUE);
+                }
+            }
+        });
+        Map<Bytes, Long> old = valuesIn(restored, keys);
+        beforeDeletion.forEach((key, value) -> counters.computeIfPresent(
+                key, (same, last) -> Math.max(Math.max(last, value), old.getOrDefault(key, Long.MIN_VALUE))));
+        counters.entrySet().removeIf(counter -> counter.getValue().equals(old.get(counter.getKey())));
+        Accounts accounts = newest.accounts();
+        return new NewerState(
+                counters,
+                Optional.of(accounts)
+                        .filter(changed ->
+                                !differences(restored.accounts(), changed).isEmpty()));
+    }
+
+    /**
+     * Finds the counters. Outside the prefix of an application's counters, a counter is a number that was written
+     * together with a receipt and nothing else.
+     */
+    static Set<Bytes> countersIn(StoreImage image) {
+        Set<Bytes> counters = new HashSet<>();
+        image.forEachRecord(new StoreImage.RecordVisitor() {
+            private long numberRevision;
+            private Bytes numberKey = Bytes.EMPTY;
+
+            @Override
+            public void visit(SubRevision position, EncodedKeyValue pair, boolean isPut) {
+                if (position.equals(new SubRevision(numberRevision, 1))
+                        && RecipeKeys.isReceipt(pair.key().toUtf8())) {
+                    counters.add(numberKey);
+                }
+                numberRevision = 0;
+                if (isPut && numberIn(pair).isPresent()) {
+                    numberRevision = position.revision();
+                    numberKey = pair.key();
+                    if (RecipeKeys.isOwnedCounter(pair.key().toUtf8())) {
+                        counters.add(pair.key());
+                    }
+                }
+            }
+        });
+        return counters;
+    }
+
+    static Map<Bytes, Long> valuesIn(StoreImage image, Set<Bytes> keys) {
+        Map<Bytes, Long> values = new HashMap<>();
+        image.forEachRecord((position, pair, isPut) -> {
+            if (keys.contains(pair.key())) {
+                values.compute(
+                        pair.key(), (key, earlier) -> isPut ? numberIn(pair).orElse(null) : null);
+            }
+        });
+        return values;
+    }
+
+    private static Optional<Long> numberIn(EncodedKeyValue pair) {
+        return pair.lease() != 0 || pair.value().length() > MAX_DIGITS
+                ? Optional.empty()
+                : Optional.ofNullable(Longs.tryParse(pair.value().toUtf8()));
+    }
+
+    /** Describes what returning from newer users and roles to older ones does. */
+    static List<String> differences(Accounts older, Accounts newer) {
+        List<String> lines = new ArrayList<>();
+        if (older.getEnabled() != newer.getEnabled()) {
+            lines.add("authentication would be " + (older.getEnabled() ? "enabled" : "disabled") + " again");
+        }
+        MapDifference<String, User> users = Maps.difference(usersOf(older), usersOf(newer));
+        users.entriesOnlyOnLeft()
+                .keySet()
+                .forEach(name -> lines.add("the deleted user " + name + " could log in again"));
+        users.entriesOnlyOnRight()
+                .keySet()
+                .forEach(name -> lines.add("the new user " + name + " could no longer log in"));
+        users.entriesDiffering()
+                .forEach((name, user) -> lines.add(
+                        user.leftValue().getPassword().equals(user.rightValue().getPassword())
+                                ? "the user " + name + " would have its earlier roles"
+                                : "the user " + name
+                                        + " would have its earlier password, and the current one would fail"));
+        MapDifference<String, Role> roles = Maps.difference(rolesOf(older), rolesOf(newer));
+        roles.entriesOnlyOnLeft().keySet().forEach(name -> lines.add("the deleted role " + name + " would return"));
+        roles.entriesOnlyOnRight().keySet().forEach(name -> lines.add("the new role " + name + " would be lost"));
+        roles.entriesDiffering()
+                .keySet()
+                .forEach(name -> lines.add("the role " + name + " would have its earlier permissions"));
+        return lines;
+    }
+
+    private static Map<String, User> usersOf(Accounts accounts) {
+        return Maps.uniqueIndex(accounts.getUsersList(), user -> user.getName().toStringUtf8());
+    }
+
+    private static Map<String, Role> rolesOf(Accounts accounts) {
+        return Maps.uniqueIndex(accounts.getRolesList(), role -> role.getName().toStringUtf8());
+    }
+}
