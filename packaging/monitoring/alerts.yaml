@@ -291,7 +291,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No instance of {{ $labels.service }} accepts calls in any site"
-          description: "All instances are deregistered, unhealthy or drained. Run: pharos services list SERVICE"
+          description: "All instances are deregistered, unhealthy or drained. Run: pharos services events SERVICE"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosserviceunavailable
       - alert: PharosServiceInOtherSite
         expr: |

@@ -29,6 +29,7 @@ import dev.pharos.server.diagnostics.DataComparison;
 import dev.pharos.server.diagnostics.Diagnostics;
 import dev.pharos.server.diagnostics.MemberReporter;
 import dev.pharos.server.diagnostics.RevisionTimeline;
+import dev.pharos.server.diagnostics.ServiceJournalSync;
 import dev.pharos.server.network.GrpcServerConfig;
 import dev.pharos.server.network.tls.MemberTls;
 import dev.pharos.server.observation.log.AuditLog;
@@ -203,7 +204,11 @@ record ClientApiFactory(
                 context.quotas(),
                 peers,
                 context.pools().readers().of(Tenant.SERVER));
-        return new Diagnostics(monitor, usage, new DataComparison(member, monitor, peers));
+        return new Diagnostics(
+                monitor,
+                usage,
+                new DataComparison(member, monitor, peers),
+                new ServiceJournalSync(observers.events().journal(), monitor, peers, member.memberId()));
     }
 
     WebConsole createConsole(Diagnostics diagnostics, StoreObservers observers) {
@@ -212,7 +217,7 @@ record ClientApiFactory(
                 new PageRenderer.Sources(
                         member,
                         diagnostics.monitor(),
-                        observers.deletions(),
+                        observers.events(),
                         new LeaseExpiries(member, services.leases()),
                         diagnostics.usage(),
                         diagnostics.data(),

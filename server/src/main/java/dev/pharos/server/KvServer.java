@@ -74,6 +74,7 @@ import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.server.config.resources.WorkerPools;
 import dev.pharos.server.diagnostics.ClusterMonitor;
 import dev.pharos.server.diagnostics.Diagnostics;
+import dev.pharos.server.diagnostics.ServiceJournal;
 import dev.pharos.server.network.EventLoops;
 import dev.pharos.server.network.GrpcServerConfig;
 import dev.pharos.server.network.ListenerGroup;
@@ -217,7 +218,7 @@ public final class KvServer implements AutoCloseable {
         Bootstrap bootstrap = initial.resumed(store.replicatedState().cluster().state(), options, sources);
         // Long reads keep the backend open, so they end before it closes.
         resources.register(pools.readerThreads()::shutdownNow);
-        this.observers = StoreObservers.of(store, startWaitingCalls(), metrics, options);
+        this.observers = StoreObservers.of(store, startWaitingCalls(), metrics, options, openServiceJournal(dataDir));
         // Registered before the Raft node, so that it closes after it: calls in progress still get responses.
         ResourceCloser clientResources = resources.register(new ResourceCloser());
 
@@ -311,6 +312,13 @@ public final class KvServer implements AutoCloseable {
         StoreLocation location = new StoreLocation(dataDir, componentOptions.backend(), componentOptions.store());
         return ActiveStore.open(
                 location, leases, headerFactory, new StoreCallbacks(onFailure, new SnapshotInstallLog(log)));
+    }
+
+    private ServiceJournal openServiceJournal(DataDir dataDir) {
+        long limit = componentOptions.memory().serviceEventBytes();
+        ServiceJournal journal = ServiceJournal.open(dataDir.serviceEvents(), limit);
+        componentOptions.memory().budget().measure("service-events", limit, journal::heapBytes);
+        return journal;
     }
 
     private WaitingCalls startWaitingCalls() {
@@ -420,7 +428,7 @@ public final class KvServer implements AutoCloseable {
                         observers,
                         leadership,
                         observers
-                                .after(applyMetrics, store.history().revision())
+                                .after(applyMetrics, store)
                                 .andThen((request, result) -> logins.accept(request, result)),
                         membership::follow),
                 componentOptions.membershipRules());
@@ -526,6 +534,7 @@ public final class KvServer implements AutoCloseable {
         resources.register(CorruptionCheckScheduler.start(options, member, peerHashes, log));
         ClusterMonitor monitor = diagnostics.monitor();
         apis.startMaintenance(monitor);
+        diagnostics.events().start();
         AutoCompactionTask.start(
                 options.storage().compaction().retention(),
                 monitor.timeline()::revisionAgo,

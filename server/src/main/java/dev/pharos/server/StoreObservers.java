@@ -1,5 +1,6 @@
 package dev.pharos.server;
 
+import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.kvstore.activestore.ActiveStore;
 import dev.pharos.kvstore.apply.ApplyListener;
 import dev.pharos.kvstore.model.ChangeBatch;
@@ -10,7 +11,8 @@ import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.statemachine.AppendListener;
 import dev.pharos.server.config.ServerOptions;
-import dev.pharos.server.diagnostics.DeletionLog;
+import dev.pharos.server.diagnostics.ServiceEventRecorder;
+import dev.pharos.server.diagnostics.ServiceJournal;
 import dev.pharos.server.observation.metrics.ServerMetrics;
 import dev.pharos.server.process.GrpcServiceSet.WaitingCalls;
 import dev.pharos.server.process.telemetry.RegistryMetricsRecorder;
@@ -20,24 +22,31 @@ import java.util.List;
 record StoreObservers(
         WaitingCalls waiting,
         TenantQuotas quotas,
-        DeletionLog deletions,
+        ServiceEventRecorder events,
         RegistryMetricsRecorder registry,
         CounterSequencer counters)
         implements ChangeBatchListener, AppendListener {
-    static StoreObservers of(ActiveStore store, WaitingCalls waiting, ServerMetrics metrics, ServerOptions options) {
-        DeletionLog deletions = new DeletionLog();
+    static StoreObservers of(
+            ActiveStore store,
+            WaitingCalls waiting,
+            ServerMetrics metrics,
+            ServerOptions options,
+            ServiceJournal journal) {
+        List<DiscoveryKeys> registries = options.service().http().registries();
+        RegistryMetricsRecorder registry = new RegistryMetricsRecorder(metrics, journal, registries);
         return new StoreObservers(
                 waiting,
                 new TenantQuotas(store::replicatedState, System::nanoTime),
-                deletions,
-                new RegistryMetricsRecorder(
-                        metrics, deletions, options.service().http().registries()),
+                new ServiceEventRecorder(journal, registries, store.history().revision(), registry::onEvent),
+                registry,
                 new CounterSequencer(() -> store.store().view()));
     }
 
     /** Returns a listener that also notifies these observers of each command. */
-    ApplyListener after(ApplyListener first, long startRevision) {
-        return first.andThen(deletions.observer(startRevision)).andThen(quotas::onApplied);
+    ApplyListener after(ApplyListener first, ActiveStore store) {
+        return first.andThen((request, result) ->
+                        events.onApplied(request, result, store.store().stagedRevision()))
+                .andThen(quotas::onApplied);
     }
 
     @Override
@@ -55,12 +64,13 @@ record StoreObservers(
     public void published(ChangeBatch batch) {
         waiting.published(batch);
         quotas.published(batch);
-        registry.published(batch);
+        events.published(batch);
     }
 
     @Override
     public void restored(long revision) {
         waiting.restored(revision);
         quotas.restored(revision);
+        events.restored(revision);
     }
 }

@@ -155,8 +155,9 @@ public enum ProblemKind {
             "pharos services list {service}"),
     SERVICE_VANISHED(
             "{service} has lost its last instance",
-            "The service is unavailable. If this is intended, ignore this warning, which clears after 15 minutes.",
-            "pharos services watch {service}   # while you restart the service"),
+            "The service is unavailable. If it is not meant to return, run pharos services retire SERVICE. To see why"
+                    + " its instances disappeared:",
+            "pharos services events {service}"),
     SERVICE_IN_OTHER_SITE(
             "Only another site serves {service}: {sites}",
             "No instance in this site accepts calls, so callers have failed over. Start or repair the local instances.",

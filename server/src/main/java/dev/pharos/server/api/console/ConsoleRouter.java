@@ -64,7 +64,9 @@ final class ConsoleRouter implements RequestHandler {
     private ExchangeListener route(HttpServerExchange exchange) {
         RequestHead head = exchange.head();
         boolean isPrometheus = head.path().equals("/sd/prometheus");
-        if (!(isPrometheus ? options.servesPrometheus() : options.isEnabled())) {
+        // Without a leader, nobody can log in for gRPC, so the doctor needs this page also while the console is off.
+        boolean isDoctor = head.path().equals(ROOT + API + "doctor");
+        if (!(isPrometheus ? options.servesPrometheus() : options.isEnabled() || isDoctor)) {
             exchange.respond(CompleteHttpResponse.notFound());
         } else if (isPrometheus) {
             requireMethod(exchange, "GET");

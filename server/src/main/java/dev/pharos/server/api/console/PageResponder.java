@@ -44,7 +44,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -57,9 +56,12 @@ final class PageResponder implements AutoCloseable {
     private static final int MAX_PARAMETERS = 100;
     private static final int MAX_BODY_BYTES = 256 * 1024;
 
-    /** These have no values of keys, so they may be served while the console is off. */
+    /** These are served while the console is off too. */
     private static final List<String> PAGES_OF_COMMANDS =
-            List.of("bundle", "doctor", "moment", "quotas", "times", "top");
+            List.of("bundle", "coordination", "doctor", "moment", "quotas", "services", "times", "top");
+
+    /** Commands act on what these pages say, so they must reflect all earlier writes. The others need no leader. */
+    private static final Set<String> LINEARIZABLE_PAGES = Set.of("coordination", "services");
 
     private static final int MAX_AUDITED_CHARS = 1024;
 
@@ -157,7 +159,15 @@ final class PageResponder implements AutoCloseable {
             if (request.getSerializedSize() > MAX_TARGET_CHARS) {
                 throw new PageException(414, "the parameters exceed the limit of " + MAX_TARGET_CHARS + " bytes");
             }
-            pageQueue.submit(tenant, REQUEST_OVERHEAD_BYTES + (long) request.getSerializedSize(), rendering);
+            long bytes = REQUEST_OVERHEAD_BYTES + (long) request.getSerializedSize();
+            CompletableFuture<?> current = LINEARIZABLE_PAGES.contains(request.getPage())
+                    ? confirmCurrentData()
+                    : CompletableFuture.completedFuture(null);
+            whenDone(current.thenRun(() -> pageQueue.submit(tenant, bytes, rendering)), (queued, failure) -> {
+                if (failure != null) {
+                    json.completeExceptionally(failure);
+                }
+            });
         } catch (PageException rejected) {
             json.completeExceptionally(rejected);
         }
@@ -186,15 +196,22 @@ final class PageResponder implements AutoCloseable {
         }
     }
 
-    private void awaitCurrentData() throws InterruptedException {
-        String unconfirmedText = "this member cannot confirm that its list of instances is up to date";
+    /** Completes when the store has all earlier writes, or fails with a {@link PageException}. */
+    private CompletableFuture<?> confirmCurrentData() {
+        String problem = "this member cannot confirm that its data is up to date: ";
         if (member.status().leader() == 0) {
-            throw new PageException(503, unconfirmedText + ": it has no leader");
+            return CompletableFuture.failedFuture(new PageException(503, problem + EtcdError.NO_LEADER.message()));
         }
+        return member.reads().confirm().copy().orTimeout(10, TimeUnit.SECONDS).exceptionally(unconfirmed -> {
+            throw new PageException(503, problem + "a quorum did not respond");
+        });
+    }
+
+    private void awaitCurrentData() throws InterruptedException {
         try {
-            member.reads().confirm().get(10, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException unconfirmed) {
-            throw new PageException(503, unconfirmedText + ": a quorum did not respond");
+            confirmCurrentData().get();
+        } catch (ExecutionException unconfirmed) {
+            throw explain(unconfirmed.getCause());
         }
     }
 

@@ -54,6 +54,7 @@ public final class PeerClient implements AutoCloseable {
     public static final String REPORT_PATH = "/members/report";
 
     public static final String USAGE_PATH = "/members/usage/";
+    public static final String SERVICE_EVENTS_PATH = "/members/service-events/";
     static final String WATCHED_PATH = "/members/watched";
     static final String ATTENDED_PATH = "/members/attended";
 
@@ -130,6 +131,11 @@ public final class PeerClient implements AutoCloseable {
     /** Fetches a member's usage by client in the last minute or hour, as JSON. Members of etcd reject this request. */
     public CompletableFuture<String> usage(ClusterMember member, String window) {
         return fetchText(member, USAGE_PATH + window);
+    }
+
+    /** Fetches the events of services that a member has recorded in the revisions {@code (after, through]}. */
+    public CompletableFuture<String> serviceEvents(ClusterMember member, long after, long through) {
+        return fetchText(member, SERVICE_EVENTS_PATH + after + "/" + through);
     }
 
     private CompletableFuture<String> fetchText(ClusterMember member, String path) {

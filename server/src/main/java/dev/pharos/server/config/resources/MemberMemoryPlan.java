@@ -88,6 +88,7 @@ public final class MemberMemoryPlan {
                 + logBytes()
                 + userBytes()
                 + tokenBytes()
+                + serviceEventBytes()
                 + store.oldIndexBytes()
                 + store.v2CacheBytes();
         require(state + MIN_POOL_BYTES <= budget.capacityBytes(), "the state limits must leave memory for clients");
@@ -189,6 +190,11 @@ public final class MemberMemoryPlan {
     /** Simple tokens. A client whose token is evicted logs in again. */
     public long tokenBytes() {
         return heapBytes / 32;
+    }
+
+    /** The events of all services. Each GiB of heap holds about 20,000. */
+    public long serviceEventBytes() {
+        return heapBytes / 128;
     }
 
     // What clients draw from the pool

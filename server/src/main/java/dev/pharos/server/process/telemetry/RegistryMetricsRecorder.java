@@ -2,16 +2,15 @@ package dev.pharos.server.process.telemetry;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import dev.pharos.formats.internal.RecipeKeys;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.kvstore.lease.LeaseStore;
-import dev.pharos.kvstore.model.ChangeBatch;
-import dev.pharos.kvstore.model.ChangeBatch.ChangeBatchListener;
-import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.api.console.page.RegistryCensus;
-import dev.pharos.server.diagnostics.DeletionLog;
+import dev.pharos.server.diagnostics.ServiceEvent;
+import dev.pharos.server.diagnostics.ServiceJournal;
 import dev.pharos.server.observation.metrics.RegistryMetrics;
 import dev.pharos.server.observation.metrics.ServerMetrics;
 import dev.pharos.server.observation.usage.TrafficMeter;
@@ -27,7 +26,7 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Counts services, links, locks and tenants at each scrape, and expiries when they are applied. Thread-safe. */
-public final class RegistryMetricsRecorder implements ChangeBatchListener {
+public final class RegistryMetricsRecorder {
     /** Scrapes are unauthenticated, so the result of a count is reused for this many times its duration. */
     private static final int PAUSE_FACTOR = 10;
 
@@ -35,7 +34,6 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
 
     private final ServerMetrics all;
     private final RegistryMetrics metrics;
-    private final DeletionLog deletions;
     private final List<DiscoveryKeys> layouts;
 
     private final ReentrantLock counting = new ReentrantLock();
@@ -48,12 +46,13 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
     /** False while the log is replayed at startup, because those expiries were already counted. */
     private volatile boolean isStarted;
 
-    public RegistryMetricsRecorder(ServerMetrics metrics, DeletionLog deletions, List<DiscoveryKeys> layouts) {
+    public RegistryMetricsRecorder(ServerMetrics metrics, ServiceJournal journal, List<DiscoveryKeys> layouts) {
         this.all = metrics;
         this.metrics = metrics.registry();
-        this.deletions = deletions;
         this.layouts = layouts;
-        this.censuses = layouts.stream().map(RegistryCensus::new).toList();
+        this.censuses = layouts.stream()
+                .map(layout -> new RegistryCensus(layout, journal))
+                .toList();
     }
 
     public void start(MemberContext member, TrafficMeter traffic) {
@@ -70,17 +69,12 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
         });
     }
 
-    @Override
-    public void published(ChangeBatch batch) {
-        for (Event event : batch.events()) {
-            if (event.kind() == Event.Kind.DELETE && isStarted && deletions.isExpiry(event.revision())) {
-                layouts.forEach(layout -> layout.parse(event.key())
-                        .filter(key -> key.keyType() == DiscoveryKeys.KeyType.INSTANCE
-                                && key.service().length() <= RegistryCensus.MAX_NAME_CHARS)
-                        .ifPresent(key -> metrics.expiries
-                                .with(layout.root(), key.service())
-                                .increment()));
-            }
+    /** Called on the apply thread. */
+    public void onEvent(ServiceEvent event) {
+        if (isStarted
+                && event.cause() == ServiceEvent.Cause.EXPIRED
+                && layouts.stream().anyMatch(layout -> layout.root().equals(event.registry()))) {
+            metrics.expiries.with(event.registry(), event.service()).increment();
         }
     }
 
@@ -92,7 +86,7 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
         ReadView view = member.store().view();
         metrics.instances.replaceAll(instances -> metrics.available.replaceAll(available -> {
             for (RegistryCensus census : censuses) {
-                census.count(view, startNanos).forEach((name, service) -> {
+                census.count(view).forEach((name, service) -> {
                     available.with(census.root(), name).add(service.available());
                     service.byStatus()
                             .forEach((status, count) ->
@@ -161,9 +155,7 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
             for (Bytes key : leases.unsortedKeysOf(lease)) {
                 String text = key.toUtf8();
                 int slash = text.lastIndexOf('/');
-                if (slash > 0
-                        && text.startsWith(Long.toString(lease, 16), slash + 1)
-                        && !text.startsWith("/w/", slash - 2)) {
+                if (RecipeKeys.isContender(text, lease) && !text.startsWith("/w/", slash - 2)) {
                     contenders.add(text.substring(0, slash));
                 }
             }

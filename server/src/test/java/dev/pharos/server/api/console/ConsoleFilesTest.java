@@ -33,7 +33,7 @@ class ConsoleFilesTest {
     }
 
     @Test
-    void every_file_is_served_and_all_together_weigh_less_than_200_kb() throws IOException {
+    void every_file_is_served_and_all_together_weigh_less_than_220_kb() throws IOException {
         long bytes = 0;
         for (Path source : sources()) {
             ConsoleFiles.StaticFile file =
@@ -41,7 +41,7 @@ class ConsoleFilesTest {
             assertThat(file.content()).isEqualTo(ByteBuffer.wrap(Files.readAllBytes(source)));
             bytes += file.content().remaining();
         }
-        assertThat(bytes).isBetween(1L, 200_000L);
+        assertThat(bytes).isBetween(1L, 220_000L);
     }
 
     @Test

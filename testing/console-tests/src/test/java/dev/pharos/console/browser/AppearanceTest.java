@@ -109,7 +109,7 @@ class AppearanceTest {
         browser.choose("中文");
         browser.awaitText("集群状态正常");
         browser.open(cluster.clientUrl(), "services?service=orders");
-        browser.awaitText("上下线记录");
+        browser.awaitText("调用方");
         browser.awaitMatch("已注册.*\\d{4}年");
         assertThat(browser.run("return document.documentElement.lang")).isEqualTo("zh-CN");
         browser.screenshot("services-chinese");

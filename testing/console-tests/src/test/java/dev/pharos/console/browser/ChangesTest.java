@@ -16,6 +16,8 @@ import dev.pharos.recipes.lock.DistributedLock;
 import dev.pharos.recipes.lock.DistributedReadWriteLock;
 import dev.pharos.recipes.lock.DistributedSemaphore;
 import dev.pharos.recipes.lock.LockHandle;
+import dev.pharos.recipes.queue.QueueOptions;
+import dev.pharos.recipes.queue.QueueSizes;
 import dev.pharos.recipes.queue.WorkQueue;
 import dev.pharos.recipes.topic.Topic;
 import dev.pharos.server.embedded.LocalCluster;
@@ -169,6 +171,53 @@ class ChangesTest {
         browser.screenshot("services-past");
         browser.open(url, "overview");
         browser.awaitText("stock has lost its last instance");
+
+        openForChanges("services?service=stock");
+        browser.click("Retire");
+        browser.confirm("Retire");
+        browser.awaitText("stock retired");
+    }
+
+    @Test
+    void the_callers_of_a_service_show_who_delays_a_drain() throws IOException {
+        shop.client.kv().put("discovery/ledger/instances/a", "{\"host\":\"10.0.7.1\",\"status\":\"draining\"}");
+        shop.client
+                .kv()
+                .put(
+                        "discovery.consumers/ledger/billing/1",
+                        "1 consumers=2 preserving=0 from=77@billing-3:1,78@billing-4:999999");
+        shop.client.kv().put("discovery.consumers/ledger/reports/1", "999999 from=12@reports-1:999999");
+
+        browser.open(url, "services?service=ledger");
+
+        browser.awaitText(
+                "billing 2 delays a drain 77@billing-3 78@billing-4",
+                "reports 1 up to date 12@reports-1",
+                "a draining");
+        browser.assertAccessible();
+        browser.screenshot("services-callers");
+    }
+
+    @Test
+    void a_dead_letter_shows_its_error_and_is_retried_or_discarded() throws Exception {
+        WorkQueue queue = WorkQueue.of(
+                shop.session(), "queues/faxes", QueueOptions.defaults().withMaxAttempts(1));
+        for (String item : List.of("invoice", "advert")) {
+            queue.add(item);
+            queue.poll(Shop.TTL).orElseThrow().fail("the line is busy for the " + item);
+        }
+        openForChanges("coordination?name=queues/faxes");
+        browser.awaitText("invoice the line is busy for the invoice");
+        browser.assertAccessible();
+        browser.screenshot("dead-letters");
+
+        browser.clickInRow("advert", "Discard");
+        browser.confirm("Discard");
+        browser.clickInRow("invoice", "Retry");
+        browser.confirm("Retry");
+
+        assertThat(queue.poll(Shop.TTL).orElseThrow().value().toUtf8()).isEqualTo("invoice");
+        assertThat(queue.sizes()).isEqualTo(new QueueSizes(0, 1, 0, 0));
     }
 
     @Test
@@ -278,7 +327,7 @@ class ChangesTest {
                 "mixed/catalog read-write lock .*? holder read pid .*? holder read pid .*? waiter 1 write pid");
         browser.awaitMatch("mixed/etcd lock .*? holder – \\d+ .*? " + Long.toHexString(lease));
         browser.awaitMatch("mixed/uploads semaphore of 1 .*? holder 1 pid .*? waiter 1 1 pid");
-        browser.awaitText("mixed/empty 0 0 0 0 1", "queues/mail 3 1 1 1 0", "topics/prices 7 1 1");
+        browser.awaitText("mixed/empty 0 0 0 0 1", "queues/mail 3 1 1 1 0", "topics/prices 7 billing 1 0");
         assertThat(browser.text()).doesNotContain("/w lock", "billing lock");
     }
 

@@ -2,9 +2,13 @@ package dev.pharos.server.api.console.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Sets;
+import dev.pharos.formats.internal.RecipeKeys;
+import dev.pharos.formats.internal.RecipeKeys.OwnedName;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.runtime.text.JsonBuilder;
+import dev.pharos.server.diagnostics.KeyText;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
@@ -14,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -23,16 +26,22 @@ import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * The page of locks, elections, queues and topics. There is no list of them, so it recognizes their keys by name, in
  * one pass over the index.
+ *
+ * <p>{@code filter} selects by a part of the name. {@code name} selects what an operator {@linkplain
+ * RecipeKeys#isCalled may mean}, and adds the dead letters. {@code only} is {@code locks} or {@code queues}. The
+ * commands use the last two, and get longer lists.
  */
 final class CoordinationPage {
     private static final int MAX_CONTENDER_KEYS = 20_000;
     private static final int MAX_NAMES = 100;
     private static final int MAX_CONTENDERS = 20;
+    private static final int MAX_SELECTED = 1000;
     private static final int MAX_KEY_BYTES = 1024;
 
     /** {@code LEASE} as in etcd, or {@code LEASE.N} as in the recipes. */
@@ -49,6 +58,8 @@ final class CoordinationPage {
     private final PageRequest request;
     private final KeyReader keys;
     private final String filter;
+    private final String wantedName;
+    private final int maxNames;
     private final long[] leases;
     private final byte[] buffer = new byte[MAX_KEY_BYTES];
     private final Set<String> queues = new TreeSet<>();
@@ -68,18 +79,29 @@ final class CoordinationPage {
     private CoordinationPage(PageRequest request) {
         this.request = request;
         this.keys = request.keys();
-        this.filter = request.text("filter");
+        this.wantedName = request.text("name");
+        this.filter = wantedName.isEmpty() ? request.text("filter") : wantedName.substring(wantedName.indexOf('/') + 1);
+        this.maxNames = request.text("only").isEmpty() ? MAX_NAMES : MAX_SELECTED;
         this.leases = request.member().applied().leases().unsortedIds();
         Arrays.sort(leases);
     }
 
     static JsonBuilder render(PageRequest request) throws InterruptedException {
         CoordinationPage page = new CoordinationPage(request);
-        Optional<Bytes> stop = page.keys.walk(KeyRange.all(), page::visit);
+        KeyRange range = OwnedName.parse(page.wantedName).isPresent()
+                ? KeyRange.prefix(Bytes.fromUtf8(page.wantedName + "/"))
+                : KeyRange.all();
+        Optional<Bytes> stop = page.keys.walk(range, page::visit);
         page.addIdleQueues();
-        List<JsonBuilder> queues = page.describeAll(page.queues, page::describeQueue);
-        List<JsonBuilder> topics = page.describeAll(page.topics, page::describeTopic);
-        List<JsonBuilder> locks = page.describeAll(page.lockNames(stop), page::describeLock);
+        QueueStatistics statistics = new QueueStatistics(request);
+        List<JsonBuilder> locks = page.describeAll("locks", page.lockNames(stop), page::describeLock);
+        List<JsonBuilder> queues = page.describeAll(
+                "queues",
+                page.queues,
+                name -> statistics
+                        .describeQueue(name, page.wantedName.isEmpty() ? 0 : page.maxNames)
+                        .with("idleWorkers", page.contendersIn(name + "/w").size()));
+        List<JsonBuilder> topics = page.describeAll("queues", page.topics, statistics::describeTopic);
         request.addExpiries(
                 Stream.concat(page.holders.stream(), page.waiters.stream()).toList());
         return new JsonBuilder()
@@ -132,12 +154,16 @@ final class CoordinationPage {
     private void addName(Pattern keyPattern, Set<String> names, IndexCursor entry) {
         Matcher key = keyPattern.matcher(new String(buffer, 0, entry.keyLength(), UTF_8));
         if (key.matches()
-                && key.group(1).contains(filter)
-                && names.size() <= MAX_NAMES
+                && isSelected(key.group(1))
+                && names.size() <= maxNames
                 && !names.contains(key.group(1))
                 && keys.exists(entry)) {
             names.add(key.group(1));
         }
+    }
+
+    private boolean isSelected(String name) {
+        return wantedName.isEmpty() ? name.contains(filter) : RecipeKeys.isCalled(name, wantedName);
     }
 
     private void addContender(IndexCursor entry, int nameStart, long lease) {
@@ -173,10 +199,12 @@ final class CoordinationPage {
         return prefix.substring(0, prefix.lastIndexOf('/'));
     }
 
-    private List<JsonBuilder> describeAll(Set<String> names, Function<String, JsonBuilder> describe) {
+    private List<JsonBuilder> describeAll(String part, Set<String> names, Function<String, JsonBuilder> describe) {
         List<JsonBuilder> described = new ArrayList<>();
-        for (String name : names) {
-            if (described.size() == MAX_NAMES || request.isFull()) {
+        String only = request.text("only");
+        for (String name :
+                only.isEmpty() || only.equals(part) ? Sets.filter(names, this::isSelected) : Set.<String>of()) {
+            if (described.size() == maxNames || request.isFull()) {
                 isIncomplete = true;
                 break;
             }
@@ -187,28 +215,8 @@ final class CoordinationPage {
         return described;
     }
 
-    private OptionalLong count(String prefix) {
-        return keys.count(KeyRange.prefix(Bytes.fromUtf8(prefix)));
-    }
-
     private List<Contender> contendersIn(String prefix) {
         return contenders.getOrDefault(prefix, List.of());
-    }
-
-    private JsonBuilder describeQueue(String name) {
-        return new JsonBuilder()
-                .with("items", count(name + "/i/"))
-                .with("claimed", count(name + "/c/"))
-                .with("delayed", count(name + "/l/"))
-                .with("dead", count(name + "/d/"))
-                .with("idleWorkers", contendersIn(name + "/w").size());
-    }
-
-    private JsonBuilder describeTopic(String name) {
-        return new JsonBuilder()
-                .with("messages", count(name + "/m/"))
-                .with("groups", count(name + "/g/"))
-                .with("subscribers", count(name + "/w/"));
     }
 
     /** Leaves out the locks of which only some keys were read, because their waiters could look like holders. */
@@ -223,8 +231,7 @@ final class CoordinationPage {
         }
         names.removeIf(name -> {
             KeyRange range = KeyRange.prefix(Bytes.fromUtf8(name + "/"));
-            return !name.contains(filter)
-                    || !request.viewer().may(Access.READ, range)
+            return !request.viewer().may(Access.READ, range)
                     || stop.filter(range::contains).isPresent();
         });
         return names;
@@ -247,14 +254,21 @@ final class CoordinationPage {
     private JsonBuilder describeLock(String name) {
         if (contenders.containsKey(name)) {
             List<Contender> queue = inOrder(name);
-            boolean isLock = queue.stream()
-                    .allMatch(each -> each.value().isEmpty() || each.value().startsWith("pid "));
-            // A contender waits for all older keys with its prefix, also for those of a lock whose name continues its
-            // own.
-            boolean isBlocked = contenders.subMap(name + "/", name + "0").values().stream()
-                    .flatMap(List::stream)
-                    .anyMatch(other -> other.createRevision() < queue.get(0).createRevision());
-            return describe(isLock ? "lock" : "election", queue, index -> index == 0 && !isBlocked, Set.of());
+            boolean isLock = OwnedName.parse(name)
+                    .map(owned -> !owned.kind().equals("elections"))
+                    .orElseGet(() -> queue.stream()
+                            .allMatch(each ->
+                                    each.value().isEmpty() || each.value().startsWith("pid ")));
+            // A contender waits for all older keys with its prefix: also for data, and for locks whose names continue
+            // it.
+            Optional<Bytes> blocker = keys.findOlder(under(name), queue.get(0).createRevision());
+            return describe(
+                            isLock ? "lock" : "election",
+                            queue,
+                            index -> index == 0 && blocker.isEmpty(),
+                            Set.of(),
+                            holder -> under(name))
+                    .with("blockedBy", blocker.map(request::show));
         }
         if (contenders.containsKey(name + "/read")) {
             List<Contender> queue = inOrder(name + "/read");
@@ -262,18 +276,32 @@ final class CoordinationPage {
             long readers = queue.stream()
                     .takeWhile(each -> !writers.contains(each.name()))
                     .count();
-            return describe("read-write-lock", queue, index -> index < Math.max(1, readers), writers);
+            return describe(
+                    "read-write-lock",
+                    queue,
+                    index -> index < Math.max(1, readers),
+                    writers,
+                    holder -> under(name + (writers.contains(holder.name()) ? "/read" : "/write")));
         }
         if (contenders.containsKey(name + "/waiters")) {
-            return describe("barrier", inOrder(name + "/waiters"), index -> false, Set.of());
+            return describe("barrier", inOrder(name + "/waiters"), index -> false, Set.of(), holder -> under(name));
         }
         List<Contender> claims = inOrder(name + "/claims");
         Set<String> waiting = namesIn(name + "/queue");
         IntPredicate isHolder = index -> !waiting.contains(claims.get(index).name());
-        return describe("semaphore", claims, isHolder, Set.of())
+        return describe(
+                        "semaphore",
+                        claims,
+                        isHolder,
+                        Set.of(),
+                        holder -> KeyRange.single(Bytes.fromUtf8(name + "/queue/" + holder.name())))
                 .with(
                         "permits",
                         keys.get(Bytes.fromUtf8(name + "/limit")).map(limit -> request.excerpt(limit.value())));
+    }
+
+    private static KeyRange under(String name) {
+        return KeyRange.prefix(Bytes.fromUtf8(name + "/"));
     }
 
     private List<Contender> inOrder(String prefix) {
@@ -286,22 +314,60 @@ final class CoordinationPage {
         return contendersIn(prefix).stream().map(Contender::name).collect(Collectors.toSet());
     }
 
-    private JsonBuilder describe(String kind, List<Contender> queue, IntPredicate isHolder, Set<String> writers) {
+    /** @param awaited returns the keys whose deletion has let a holder in */
+    private JsonBuilder describe(
+            String kind,
+            List<Contender> queue,
+            IntPredicate isHolder,
+            Set<String> writers,
+            Function<Contender, KeyRange> awaited) {
         List<JsonBuilder> shown = new ArrayList<>();
-        for (int i = 0; i < Math.min(queue.size(), MAX_CONTENDERS); i++) {
+        for (int i = 0; i < Math.min(queue.size(), wantedName.isEmpty() ? MAX_CONTENDERS : MAX_SELECTED); i++) {
             Contender contender = queue.get(i);
             JsonBuilder json = new JsonBuilder()
-                    .with("key", request.show(contender.key()))
-                    .with("value", request.counted(contender.value()))
+                    .with("key", KeyText.encode(contender.key()))
+                    .with("value", contender.value())
                     .with("isHolder", isHolder.test(i))
                     .with("isWriter", writers.contains(contender.name()))
                     .with("isWritable", request.viewer().mayWrite(contender.key()))
                     .with("fencingToken", contender.createRevision())
-                    .with("since", request.timeOf(contender.createRevision()))
+                    .with("requested", request.timeOf(contender.createRevision()))
+                    .with("user", request.member().applied().leases().ownerOf(contender.lease()))
                     .with("lease", LeaseExpiries.text(contender.lease()));
+            if (isHolder.test(i)) {
+                addAcquisition(json, contender, awaited.apply(contender));
+            }
+            request.counted(json.toString());
             (isHolder.test(i) ? holders : waiters).add(Map.entry(contender.lease(), json));
             shown.add(json);
         }
-        return new JsonBuilder().with("kind", kind).with("contenders", shown).with("count", queue.size());
+        long holderCount = IntStream.range(0, queue.size()).filter(isHolder).count();
+        return new JsonBuilder()
+                .with("kind", kind)
+                .with("contenders", shown)
+                .with("holders", holderCount)
+                .with("waiters", queue.size() - holderCount);
+    }
+
+    /**
+     * No key is written when a waiter becomes the holder, so the time is that of the last deletion of a key that it
+     * waited for. If that deletion may be compacted, only an upper bound is known.
+     */
+    private void addAcquisition(JsonBuilder json, Contender holder, KeyRange awaited) {
+        long start = Math.max(holder.createRevision(), keys.compactRevision());
+        KeyReader then = keys.at(start);
+        long[] acquired = {0};
+        Optional<Bytes> stop = then.walk(awaited, entry -> {
+            long created = then.isChangedLater(entry) ? then.createRevisionOf(entry) : 0;
+            if (created != 0 && created <= holder.createRevision()) {
+                acquired[0] = Math.max(
+                        acquired[0], keys.firstDeletionAfter(entry.key(), start).orElse(0));
+            }
+            return true;
+        });
+        if (stop.isEmpty()) {
+            boolean isExact = acquired[0] > 0 || start == holder.createRevision();
+            json.with(isExact ? "acquired" : "acquiredBefore", request.timeOf(Math.max(start, acquired[0])));
+        }
     }
 }

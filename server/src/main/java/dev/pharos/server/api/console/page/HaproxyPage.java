@@ -121,7 +121,7 @@ final class HaproxyPage {
         return !status.isLive()
                 && !request.keys().isChangedLater(status)
                 && request.isRecent(status.modifiedRevision(), STOPPED_WARNING)
-                && request.sources().deletions().isExpiry(status.modifiedRevision());
+                && request.sources().events().isProxyExpiry(status.key(), status.modifiedRevision());
     }
 
     private String nameOf(Bytes statusKey) {

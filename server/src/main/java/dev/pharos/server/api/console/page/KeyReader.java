@@ -112,6 +112,38 @@ final class KeyReader {
         return (entry.isLive() && entry.createRevision() <= revision) || countPart(KeyRange.single(entry.key())) > 0;
     }
 
+    /** Returns the create revision that the key of an entry has at the revision; 0 if it does not exist. */
+    long createRevisionOf(IndexCursor entry) {
+        if (entry.isLive() && entry.createRevision() <= revision) {
+            return entry.createRevision();
+        }
+        return isChangedLater(entry)
+                ? get(entry.key()).map(EncodedKeyValue::createRevision).orElse(0L)
+                : 0;
+    }
+
+    /** Returns a key of a range that was created before a revision. In the past, the time limit applies. */
+    Optional<Bytes> findOlder(KeyRange range, long createRevision) {
+        for (KeyRange part : viewer.readableParts(range)) {
+            IndexCursor entry = view.cursor(part);
+            while (revision == view.revision() ? entry.nextLive() : entry.next() && !isOutOfTime()) {
+                long created = createRevisionOf(entry);
+                if (created != 0 && created < createRevision) {
+                    return Optional.of(entry.key());
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the first revision after another one that deleted a key, among the key's last changes. */
+    OptionalLong firstDeletionAfter(Bytes key, long after) {
+        return changes(KeyRange.single(key), PAGE_PAIRS).stream()
+                .filter(change -> change.kind() == Event.Kind.DELETE && change.revision() > after)
+                .mapToLong(Event::revision)
+                .min();
+    }
+
     boolean isChangedLater(IndexCursor entry) {
         return entry.modifiedRevision() > revision;
     }

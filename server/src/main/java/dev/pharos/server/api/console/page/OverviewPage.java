@@ -2,9 +2,8 @@ package dev.pharos.server.api.console.page;
 
 import com.google.common.collect.Lists;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
-import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.cluster.ClusterMember;
-import dev.pharos.kvstore.model.Event;
 import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.diagnostics.ClusterMonitor.MemberStatus;
 import dev.pharos.server.diagnostics.ClusterProblem;
@@ -12,8 +11,8 @@ import dev.pharos.server.diagnostics.ClusterRules;
 import dev.pharos.server.diagnostics.ClusterSnapshot;
 import dev.pharos.server.diagnostics.MemberReport;
 import dev.pharos.server.diagnostics.ProblemKind;
+import dev.pharos.server.diagnostics.ServiceJournal;
 import dev.pharos.wire.value.KeyRange;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -27,8 +26,6 @@ import java.util.stream.Collectors;
 final class OverviewPage {
     private static final int MAX_SERVICE_PROBLEMS = 10;
     private static final int MAX_EVENTS = 10;
-    private static final int MAX_CHANGES = 200;
-    static final Duration VANISHED_SERVICE_WARNING = Duration.ofMinutes(15);
 
     private final PageRequest request;
     private final SitesPage sites;
@@ -150,18 +147,16 @@ final class OverviewPage {
         }
     }
 
-    /**
-     * A service without instances has no keys, so it appears only in the history. It may have been stopped on purpose.
-     */
+    /** A service without instances has no keys, so only the journal knows it. It may have been stopped on purpose. */
     private void addVanishedServices() {
         RegistryReader registry = new RegistryReader(request);
-        Set<String> vanished = request.keys().changes(registry.rangeOf(""), MAX_CHANGES).stream()
-                .filter(change -> change.kind() == Event.Kind.DELETE
-                        && request.isRecent(change.revision(), VANISHED_SERVICE_WARNING))
-                .flatMap(change -> registry.parse(change.key(), KeyType.INSTANCE).stream())
-                .map(ParsedKey::service)
-                .distinct()
-                .filter(service -> !registry.hasInstances(service))
+        ServiceJournal journal = request.journal();
+        Set<String> vanished = journal.namesIn(registry.layout()).stream()
+                .takeWhile(service -> !request.keys().isOutOfTime())
+                .filter(service -> request.viewer().may(Access.READ, registry.rangeOf(service, KeyType.INSTANCE))
+                        && !registry.hasInstances(service)
+                        && journal.isExpected(
+                                registry.layout(), service, request.keys().revision()))
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         problems.addAll(sites.serviceProblems(vanished, MAX_SERVICE_PROBLEMS));
         vanished.stream()

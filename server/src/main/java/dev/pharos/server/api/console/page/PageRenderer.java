@@ -11,7 +11,7 @@ import dev.pharos.server.diagnostics.ClusterRules;
 import dev.pharos.server.diagnostics.ClusterSnapshot;
 import dev.pharos.server.diagnostics.ClusterUsage;
 import dev.pharos.server.diagnostics.DataComparison;
-import dev.pharos.server.diagnostics.DeletionLog;
+import dev.pharos.server.diagnostics.ServiceEventRecorder;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
@@ -28,7 +28,7 @@ public final class PageRenderer {
     /** The parameters of all pages. Others are ignored. */
     public static final Set<String> PARAMETERS = Set.of(
             ("revision time folder filter service port prefix from key version text values lease proxy generation user"
-                            + " address window sort quick production exact only after application")
+                            + " address window sort quick production exact only after application name")
                     .split(" "));
 
     /** The page that is requested with a POST, and the parameter in which it gets the body. */
@@ -73,7 +73,7 @@ public final class PageRenderer {
     public record Sources(
             MemberContext member,
             ClusterMonitor cluster,
-            DeletionLog deletions,
+            ServiceEventRecorder events,
             LeaseExpiries leases,
             ClusterUsage usage,
             DataComparison data,

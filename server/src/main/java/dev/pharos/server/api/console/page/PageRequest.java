@@ -7,6 +7,7 @@ import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.diagnostics.ClusterMonitor;
 import dev.pharos.server.diagnostics.ClusterSnapshot;
 import dev.pharos.server.diagnostics.KeyText;
+import dev.pharos.server.diagnostics.ServiceJournal;
 import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
@@ -130,6 +131,10 @@ final class PageRequest {
 
     ClusterMonitor monitor() {
         return sources.cluster();
+    }
+
+    ServiceJournal journal() {
+        return sources.events().journal();
     }
 
     Viewer viewer() {

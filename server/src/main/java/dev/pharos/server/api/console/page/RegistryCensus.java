@@ -3,8 +3,10 @@ package dev.pharos.server.api.console.page;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
+import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.mvcc.ReadView;
+import dev.pharos.server.diagnostics.ServiceJournal;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
@@ -34,8 +36,11 @@ public final class RegistryCensus {
     private static final Viewer SERVER = new Viewer("", Optional.empty(), 0);
 
     private final DiscoveryKeys layout;
+    private final ServiceJournal journal;
     private final Map<String, Service> services = new HashMap<>();
-    private final Map<String, Elsewhere> elsewhere = new HashMap<>();
+
+    /** How many instances of other sites can take the calls of a service that is expected there. */
+    private final Map<String, Integer> elsewhere = new HashMap<>();
 
     /** The counts of the registries that links copy, by site. */
     private final Map<String, RegistryCensus> copies = new HashMap<>();
@@ -44,17 +49,14 @@ public final class RegistryCensus {
      * The instances of a service.
      *
      * @param version of its keys
-     * @param seenNanos when it last had an instance
      */
-    public record Service(Map<String, Integer> byStatus, int available, Version version, long seenNanos) {}
-
-    /** How many instances of other sites can take the calls of a service, and when any last could. */
-    private record Elsewhere(int available, long seenNanos) {}
+    public record Service(Map<String, Integer> byStatus, int available, Version version) {}
 
     /** A deletion lowers the number of keys, and any other change raises the revision. */
     record Version(long keys, long revision) {}
 
-    public RegistryCensus(DiscoveryKeys layout) {
+    public RegistryCensus(DiscoveryKeys layout, ServiceJournal journal) {
+        this.journal = journal;
         this.layout = layout;
     }
 
@@ -62,15 +64,15 @@ public final class RegistryCensus {
         return layout.root();
     }
 
-    /** Returns the services by name, including those that have recently lost their last instance. */
-    public Map<String, Service> count(ReadView view, long nowNanos) {
+    /** Returns the services by name, including those that have lost their last instance and are not retired. */
+    public Map<String, Service> count(ReadView view) {
         Set<String> names = findNames(view);
-        countElsewhere(names, view, nowNanos);
-        return countOwn(names, view, nowNanos);
+        countElsewhere(names, view);
+        return countOwn(names, view);
     }
 
     private Set<String> findNames(ReadView view) {
-        Set<String> names = new HashSet<>(services.keySet());
+        Set<String> names = new HashSet<>();
         KeyRange rest = KeyRange.prefix(Bytes.fromUtf8(layout.rootPrefix()));
         for (int visits = 0; visits < MAX_VISITS && names.size() < MAX_SERVICES; visits++) {
             IndexCursor next = view.cursor(rest);
@@ -84,14 +86,18 @@ public final class RegistryCensus {
                     .orElse(next.key().successor());
             rest = KeyRange.from(end, rest.rangeEnd());
         }
+        journal.namesIn(layout).stream()
+                .filter(name -> !names.contains(name) && journal.isExpected(layout, name, view.revision()))
+                .limit(MAX_SERVICES - (long) names.size())
+                .toList()
+                .forEach(names::add);
         return names;
     }
 
-    private Map<String, Service> countOwn(Set<String> names, ReadView view, long nowNanos) {
+    private Map<String, Service> countOwn(Set<String> names, ReadView view) {
         KeyReader keys = new KeyReader(view, view.revision(), SERVER, TIME_LIMIT);
-        names.forEach(name -> update(name, view, keys, nowNanos));
-        services.values()
-                .removeIf(service -> nowNanos - service.seenNanos() > OverviewPage.VANISHED_SERVICE_WARNING.toNanos());
+        names.forEach(name -> update(name, view, keys));
+        services.keySet().retainAll(names);
         return Map.copyOf(services);
     }
 
@@ -99,11 +105,11 @@ public final class RegistryCensus {
     public Map<String, Integer> reachable() {
         Map<String, Integer> reachable = new HashMap<>();
         services.forEach((name, service) -> reachable.put(name, service.available()));
-        elsewhere.forEach((name, other) -> reachable.merge(name, other.available(), Integer::sum));
+        elsewhere.forEach((name, available) -> reachable.merge(name, available, Integer::sum));
         return reachable;
     }
 
-    private void countElsewhere(Set<String> names, ReadView view, long nowNanos) {
+    private void countElsewhere(Set<String> names, ReadView view) {
         KeyReader keys = new KeyReader(view, view.revision(), SERVER, TIME_LIMIT);
         SiteReader sites = new SiteReader(keys, new RegistryReader(keys, layout.root()));
         Map<String, Map<String, Service>> bySite = new HashMap<>();
@@ -113,33 +119,34 @@ public final class RegistryCensus {
                 .map(SiteLink::site)
                 .forEach(site -> {
                     RegistryCensus copy = copies.computeIfAbsent(
-                            site, first -> new RegistryCensus(new SiteKeys(site).copyOf(layout)));
-                    bySite.put(site, copy.countOwn(copy.findNames(view), view, nowNanos));
+                            site, first -> new RegistryCensus(new SiteKeys(site).copyOf(layout), journal));
+                    bySite.put(site, copy.countOwn(copy.findNames(view), view));
                 });
         copies.keySet().retainAll(bySite.keySet());
-        elsewhere.keySet().retainAll(names);
-        for (String name : bySite.isEmpty() ? Set.copyOf(elsewhere.keySet()) : names) {
-            int available = sites.policyOf(name).order().stream()
+        elsewhere.clear();
+        for (String name : sites.links().isEmpty() ? Set.<String>of() : names) {
+            List<String> others = sites.policyOf(name).order().stream()
+                    .filter(site -> !site.equals(SiteShare.LOCAL))
+                    .toList();
+            int available = others.stream()
                     .flatMap(site -> Stream.ofNullable(
                             bySite.getOrDefault(site, Map.of()).get(name)))
                     .mapToInt(Service::available)
                     .sum();
-            if (available > 0) {
-                elsewhere.put(name, new Elsewhere(available, nowNanos));
-            } else {
-                elsewhere.computeIfPresent(name, (same, before) -> new Elsewhere(0, before.seenNanos()));
+            if (available > 0
+                    || others.stream()
+                            .anyMatch(
+                                    site -> journal.isExpectedIn(new SiteKeys(site), layout, name, view.revision()))) {
+                elsewhere.put(name, available);
             }
         }
-        elsewhere
-                .values()
-                .removeIf(other -> nowNanos - other.seenNanos() > OverviewPage.VANISHED_SERVICE_WARNING.toNanos());
     }
 
     private KeyRange rangeOf(String service) {
         return KeyRange.prefix(Bytes.fromUtf8(layout.servicePrefix(service)));
     }
 
-    private void update(String name, ReadView view, KeyReader keys, long nowNanos) {
+    private void update(String name, ReadView view, KeyReader keys) {
         long newest = 0;
         for (IndexCursor entry = view.cursor(rangeOf(name)); entry.nextLive(); ) {
             newest = Math.max(newest, entry.modifiedRevision());
@@ -148,9 +155,10 @@ public final class RegistryCensus {
         Service before = services.get(name);
         Service now = before != null && before.version().equals(version) ? before : read(name, keys, version);
         now = keys.isOutOfTime() ? before : now;
-        if (now != null && (before != null || !now.byStatus().isEmpty())) {
-            long seenNanos = before != null && now.byStatus().isEmpty() ? before.seenNanos() : nowNanos;
-            services.put(name, new Service(now.byStatus(), now.available(), now.version(), seenNanos));
+        if (now != null && (!now.byStatus().isEmpty() || journal.isExpected(layout, name, view.revision()))) {
+            services.put(name, now);
+        } else {
+            services.remove(name);
         }
     }
 
@@ -162,7 +170,7 @@ public final class RegistryCensus {
             available[0] += instance.takesCalls() ? 1 : 0;
             return true;
         });
-        return new Service(byStatus, available[0], version, 0);
+        return new Service(byStatus, available[0], version);
     }
 
     /** Returns the links from other sites. */

@@ -4,14 +4,12 @@ import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.formats.registry.InstanceOverride;
 import dev.pharos.formats.registry.InstanceStatus;
-import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.model.EncodedKeyValue;
-import dev.pharos.kvstore.model.Event;
 import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.server.api.console.page.RegistryReader.Instance;
-import dev.pharos.server.diagnostics.DeletionLog.Cause;
-import dev.pharos.server.diagnostics.DeletionLog.Deletion;
+import dev.pharos.server.diagnostics.ServiceEvent;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,14 +20,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The page of the services: their instances that match a filter, and the last registrations and deregistrations. */
+/** The page of the services: their instances that match a filter, their recent events, and their callers. */
 final class ServicesPage {
     private static final int MAX_SERVICES = 1000;
     private static final int MAX_INSTANCES = 200;
-    private static final int MAX_CHANGES = 200;
-    private static final int MAX_EVENTS = 20;
+    private static final int MAX_EVENTS_OF_ALL = 20;
     private static final int MAX_FILTER_TERMS = 20;
     private static final int MAX_TERM_CHARS = 256;
 
@@ -99,13 +97,18 @@ final class ServicesPage {
         page.registry.forEachInstance(page.service, page::add);
         List<JsonBuilder> services = new ArrayList<>();
         page.summaries.forEach((name, summary) -> services.add(summary.toJson(name)));
-        JsonBuilder json = JsonBuilder.object("services", services).with("events", page.events());
+        JsonBuilder json = JsonBuilder.object("services", services)
+                .with("events", page.events())
+                .with("recordsEvents", request.sources().events().records(page.registry.layout()));
         if (!page.service.isEmpty()) {
             List<JsonBuilder> waiting = page.overridesWithoutInstance();
             request.addExpiries(page.overrideLeases);
             json.with("instances", page.instances)
                     .with("overridesWithoutInstance", waiting)
-                    .with("settings", page.registry.settingsOf(page.service));
+                    .with("settings", page.registry.settingsOf(page.service))
+                    .with("isExpected", page.mayRead(page.service) && page.isExpected())
+                    .with("retirementKey", page.retirementKey());
+            new ServiceCallers(request, page.registry, page.service).addTo(json);
         }
         return json.with("isIncomplete", page.isIncomplete || request.keys().isOutOfTime());
     }
@@ -221,44 +224,41 @@ final class ServicesPage {
         return overrides;
     }
 
+    private boolean mayRead(String name) {
+        return request.viewer().may(Access.READ, registry.rangeOf(name));
+    }
+
+    private boolean isExpected() {
+        return request.journal()
+                .isExpected(registry.layout(), service, request.keys().revision());
+    }
+
+    /** Returns the key with which the viewer can retire the service, if it is permitted to. */
+    private Optional<String> retirementKey() {
+        return Optional.of(Bytes.fromUtf8(registry.layout().retirementKey(service)))
+                .filter(request.viewer()::mayWrite)
+                .map(request::show);
+    }
+
     private List<JsonBuilder> events() {
-        return request.keys().changes(registry.rangeOf(service), MAX_CHANGES).stream()
-                .filter(change -> change.isCreate() || change.kind() == Event.Kind.DELETE)
-                .takeWhile(change -> !request.isFull())
-                .flatMap(change ->
-                        registry.parse(change.key(), KeyType.INSTANCE).map(name -> describe(change, name)).stream())
-                .limit(MAX_EVENTS)
+        int limit = service.isEmpty() ? MAX_EVENTS_OF_ALL : Integer.MAX_VALUE;
+        Predicate<String> selected = name -> (service.isEmpty() || name.equals(service)) && mayRead(name);
+        return request
+                .journal()
+                .newest(registry.layout(), selected, request.keys().revision(), limit)
+                .stream()
+                .map(this::describe)
                 .toList();
     }
 
-    private JsonBuilder describe(Event change, ParsedKey name) {
-        Optional<Deletion> deletion = change.isCreate()
-                ? Optional.empty()
-                : request.sources().deletions().find(change.revision());
-        String cause = change.isCreate() ? "registered" : causeOfDeparture(change, name, deletion.map(Deletion::cause));
+    private JsonBuilder describe(ServiceEvent event) {
         return new JsonBuilder()
-                .with("service", request.counted(name.service()))
-                .with("id", request.counted(name.id()))
-                .with("revision", change.revision())
-                .with("time", request.timeOf(change.revision()))
-                .with("cause", cause)
-                .with("user", deletion.map(Deletion::user).filter(user -> !user.isEmpty()));
-    }
-
-    /** An instance that shuts down sets its status to {@code draining} before it deletes its key. */
-    private String causeOfDeparture(Event change, ParsedKey name, Optional<Cause> cause) {
-        boolean wasDraining = request.keys()
-                .before(change)
-                .flatMap(pair -> RegistryReader.decodeInstance(name, pair))
-                .map(ServiceInstance::status)
-                .equals(Optional.of(InstanceStatus.DRAINING));
-        if (cause.isEmpty()) {
-            return wasDraining ? "left" : "unknown";
-        }
-        return switch (cause.get()) {
-            case LEASE_EXPIRED -> "expired";
-            case LEASE_REVOKED -> wasDraining ? "left" : "revoked";
-            case DELETED -> wasDraining ? "left" : "removed";
-        };
+                .with("service", request.counted(event.service()))
+                .with("id", request.counted(event.id()))
+                .with("revision", event.revision())
+                .with("time", event.millis())
+                .with("cause", event.cause().text())
+                .with("user", Optional.of(request.counted(event.user())).filter(user -> !user.isEmpty()))
+                .with("detail", Optional.of(request.counted(event.detail())).filter(detail -> !detail.isEmpty()));
     }
 }

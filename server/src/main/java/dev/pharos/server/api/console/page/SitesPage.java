@@ -55,7 +55,7 @@ final class SitesPage {
     /**
      * Finds the problems of services that use other sites, from the point of view of their callers.
      *
-     * @param vanished the services that have recently lost their last instance in this site
+     * @param vanished the services that have lost their last instance in this site, and are not retired
      */
     List<ClusterProblem> serviceProblems(Set<String> vanished, int limit) {
         List<ClusterProblem> critical = new ArrayList<>();
@@ -79,15 +79,19 @@ final class SitesPage {
                 .map(SiteKeys::new);
     }
 
-    /** Settings may outlive a service, so a service counts only if it has or recently had instances. */
+    /** Settings may precede or outlive a service, so it counts only if it has had instances since its retirement. */
     private boolean belongsElsewhere(String service) {
         return otherSitesOf(service)
-                .map(site -> new RegistryReader(
-                        request.keys(), site.copyOf(local.layout()).root()))
-                .anyMatch(copy -> copy.hasInstances(service)
-                        || request.keys().changes(copy.rangeOf(service, KeyType.INSTANCE), 1).stream()
-                                .anyMatch(change ->
-                                        request.isRecent(change.revision(), OverviewPage.VANISHED_SERVICE_WARNING)));
+                .anyMatch(site -> new RegistryReader(
+                                        request.keys(),
+                                        site.copyOf(local.layout()).root())
+                                .hasInstances(service)
+                        || request.journal()
+                                .isExpectedIn(
+                                        site,
+                                        local.layout(),
+                                        service,
+                                        request.keys().revision()));
     }
 
     private boolean mayReadCopies(String service) {

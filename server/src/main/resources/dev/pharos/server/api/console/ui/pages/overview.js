@@ -19,7 +19,7 @@ const LINKS = {
   'leases-leak': topLink('unusedLeases'),
   'hot-key': topLink('watches'),
   'service-unavailable': details => [t('Show the instances'), linkTo('services', details)],
-  'service-vanished': details => [t('Show deregistrations'), linkTo('services', details)],
+  'service-vanished': details => [t('Show the events'), linkTo('services', details)],
   'proxy-pinned': proxyLink,
   'proxy-failing': proxyLink,
 };

@@ -3,7 +3,7 @@ import { gatewayKey, toBase64, utf8 } from '../bytes.js';
 import { Badge, Card, Countdown, Empty, Field, Incomplete, Notice, ParamInput, Table, Tags, Time, confirmChange } from '../components.js';
 import { linkTo, linkToKey, linkWith } from '../route.js';
 import { formatNumber, formatSeconds, t } from '../text.js';
-import { html } from '../view.js';
+import { html, useState } from '../view.js';
 
 const STATUSES = {
   up: () => [t('up'), 'good'],
@@ -17,12 +17,20 @@ const STATUSES = {
 
 const CAUSES = {
   registered: () => [t('registered'), 'good'],
+  drained: () => [t('draining'), ''],
+  failed: () => [t('check failed'), 'bad'],
+  maintenance: () => [t('maintenance'), ''],
+  crashed: () => [t('process ended'), 'bad'],
+  recovered: () => [t('recovered'), 'good'],
   left: () => [t('left'), ''],
   expired: () => [t('lease expired'), 'bad'],
   revoked: () => [t('lease revoked'), 'warning'],
   removed: () => [t('removed manually'), 'warning'],
-  unknown: () => [t('gone'), ''],
+  overridden: () => [t('set by an operator'), 'warning'],
+  reset: () => [t('override removed'), ''],
+  retired: () => [t('retired'), ''],
 };
+const MAX_SHOWN_EVENTS = 20;
 
 function Status({ status, count }) {
   const [name, tone] = STATUSES[status]();
@@ -165,20 +173,55 @@ function NoInstances({ params, status }) {
 }
 
 function Events({ events, status }) {
+  const [showsAll, setShowsAll] = useState(false);
   const cause = event => {
-    const [name, tone] = CAUSES[event.cause]();
-    return html`<${Badge} tone=${tone}>${name}<//> ${event.user && html`<span class="muted">${t('by {user}', event)}</span>`}`;
+    const [name, tone] = CAUSES[event.cause]?.() ?? [event.cause, ''];
+    return html`<${Badge} tone=${tone}>${name}<//> ${event.user && html`<span class="muted">${t('by {user}', event)}</span>`}
+      ${event.detail && html`<small>${event.detail}</small>`}`;
   };
   const before = ({ service, revision }) => revision > status.oldestRevision
     && html`<a href=${linkTo('services', { service, revision: revision - 1, time: '' })}>${t('Show the previous state')}</a>`;
-  return events.length > 0 && html`<${Card} title=${t('Registration events')}>
-    <${Table} rows=${events} columns=${[
+  return events.length > 0 && html`<${Card} title=${t('Events')}>
+    <${Table} rows=${showsAll ? events : events.slice(0, MAX_SHOWN_EVENTS)} columns=${[
       [t('When'), event => html`<${Time} millis=${event.time} />`, 'narrow'],
       [t('Instance'), event => html`<strong>${event.service}</strong> ${event.id}`],
       [t('Event'), cause],
       [t('History'), before],
     ]} />
+    ${!showsAll && events.length > MAX_SHOWN_EVENTS
+      && html`<p class="card-foot"><button onClick=${() => setShowsAll(true)}>${t('Show older events')}</button></p>`}
   <//>`;
+}
+
+function Callers({ data }) {
+  const state = ({ delaysDrain, preserving }) => {
+    if (delaysDrain) return html`<${Badge} tone="bad">${t('delays a drain')}<//>`;
+    return preserving ? html`<${Badge} tone="warning">${t('keeps lost instances')}<//>` : html`<${Badge} tone="good">${t('up to date')}<//>`;
+  };
+  const processes = caller => html`<div class="actions">
+    ${caller.processes.map(({ name, delaysDrain }) => html`<${Badge} tone=${delaysDrain ? 'bad' : ''}>${name}<//>`)}
+  </div>`;
+  return html`<${Card} title=${t('Callers')}>
+    ${data.callers.length > 0 ? html`<${Table} rows=${data.callers} keyOf=${caller => caller.application} columns=${[
+      [t('Application'), caller => html`<strong>${caller.application || '–'}</strong>`],
+      [t('Consumers'), caller => formatNumber(caller.consumers), 'number'],
+      [t('Status'), state],
+      [t('Processes'), processes],
+    ]} />` : html`<${Empty} title=${t('No known consumer follows this service')} />`}
+    ${!data.hasAllCallers && html`<p class="card-foot">${t('Callers may be missing. Only the application of the service and operators can see all.')}</p>`}
+  <//>`;
+}
+
+/** The members record the write of the key, so the key itself need not stay. */
+function RetireButton({ service, retirementKey }) {
+  const key = gatewayKey(retirementKey);
+  const retire = () => confirmChange({
+    title: t('Retire {service}', { service }),
+    submit: t('Retire'),
+    body: html`<p>${t('This ends the alert for this service. It is monitored again if an instance registers.')}</p>`,
+    action: () => call('kv/put', { key }).then(() => call('kv/deleterange', { key })),
+  });
+  return html`<p class="card-foot">${t('This service has lost its last instance.')} <button onClick=${retire}>${t('Retire')}</button></p>`;
 }
 
 export function ServicesPage({ data, params, status, canChange }) {
@@ -195,6 +238,8 @@ export function ServicesPage({ data, params, status, canChange }) {
   return html`<${Incomplete} when=${data.isIncomplete} />
     <${Card} title=${title} actions=${filter}>
       ${list}
+      ${canChange && data.isExpected && data.retirementKey && !data.services.length && !params.filter
+        && html`<${RetireButton} service=${params.service} retirementKey=${data.retirementKey} />`}
       ${pairs(data.settings).length > 0 && html`<p class="card-foot">${t('Settings')} <${Tags} values=${pairs(data.settings)} /></p>`}
     <//>
     ${data.overridesWithoutInstance?.length > 0 && html`<${Card} title=${t('Overrides of absent instances')}>
@@ -205,5 +250,6 @@ export function ServicesPage({ data, params, status, canChange }) {
         canChange && [t('Actions'), instance => instance.isWritable && instance.override && html`<${ResetButton} instance=${instance} />`],
       ]} />
     <//>`}
+    ${data.callers && html`<${Callers} data=${data} />`}
     <${Events} events=${data.events} status=${status} />`;
 }

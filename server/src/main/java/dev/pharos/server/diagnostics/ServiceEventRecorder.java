@@ -1,0 +1,270 @@
+package dev.pharos.server.diagnostics;
+
+import dev.pharos.formats.registry.DiscoveryJsonCodec;
+import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.formats.registry.InstanceAttributes;
+import dev.pharos.formats.registry.InstanceOverride;
+import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.MalformedValueException;
+import dev.pharos.formats.registry.Presence;
+import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.formats.registry.SiteKeys;
+import dev.pharos.kvstore.apply.AppliedResult;
+import dev.pharos.kvstore.auth.AuthInfo;
+import dev.pharos.kvstore.model.ChangeBatch;
+import dev.pharos.kvstore.model.ChangeBatch.ChangeBatchListener;
+import dev.pharos.kvstore.model.Event;
+import dev.pharos.server.diagnostics.ServiceEvent.Cause;
+import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
+import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.pharos.wire.value.Bytes;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Derives the {@link ServiceJournal} from the changes of the store. The history of the store knows neither the user nor
+ * whether a lease expired, so the recorder also observes the commands. Owner: the apply thread.
+ */
+public final class ServiceEventRecorder implements ChangeBatchListener {
+    private static final Bytes COPIES = Bytes.fromUtf8(SiteKeys.COPIES);
+    private static final Bytes PROXIES = Bytes.fromUtf8("pharos.haproxy/");
+    private static final Set<Cause> UNAVAILABLE = Set.of(Cause.DRAINED, Cause.FAILED, Cause.MAINTENANCE, Cause.CRASHED);
+
+    private final ServiceJournal journal;
+    private final Map<Bytes, DiscoveryKeys> registries;
+    private final Consumer<ServiceEvent> listener;
+
+    /** The commands of the batch that is being applied, by their revisions. */
+    private final Map<Long, Origin> origins = new HashMap<>();
+
+    private long stagedRevision;
+
+    /** @param deletion what it means if the command deletes an instance */
+    private record Origin(String user, Cause deletion) {}
+
+    /** A change of a key of a registry. */
+    private record Change(Event event, DiscoveryKeys registry, ParsedKey key, Origin origin) {}
+
+    /**
+     * Creates the recorder.
+     *
+     * @param revision of the store before the first command
+     * @param listener is told of each event that this member records itself
+     */
+    public ServiceEventRecorder(
+            ServiceJournal journal, List<DiscoveryKeys> registries, long revision, Consumer<ServiceEvent> listener) {
+        this.journal = journal;
+        this.registries = Stream.concat(Stream.of(DiscoveryKeys.defaults()), registries.stream())
+                .distinct()
+                .collect(Collectors.toUnmodifiableMap(registry -> Bytes.fromUtf8(registry.rootPrefix()), same -> same));
+        this.listener = listener;
+        restored(revision);
+    }
+
+    public ServiceJournal journal() {
+        return journal;
+    }
+
+    /** Returns whether the events of a registry are recorded. Any thread may call this method. */
+    public boolean records(DiscoveryKeys registry) {
+        return registries.containsValue(registry);
+    }
+
+    /**
+     * Notes who has made a revision. It uses the type of the response, because an entry of a peer may have several
+     * commands, of which only one is executed.
+     *
+     * @param revision of the store after the command
+     */
+    public void onApplied(InternalRaftRequest request, AppliedResult result, long revision) {
+        if (revision > stagedRevision) {
+            stagedRevision = revision;
+            Cause deletion = Cause.REMOVED;
+            if (!result.isRejected() && result.response(Object.class) instanceof LeaseRevokeResponse) {
+                boolean isExpiry = request.getHeader().getAuthRevision() == AuthInfo.SYSTEM.revision();
+                deletion = isExpiry ? Cause.EXPIRED : Cause.REVOKED;
+            }
+            origins.put(
+                    revision,
+                    new Origin(
+                            deletion == Cause.EXPIRED ? "" : request.getHeader().getUsername(), deletion));
+        }
+    }
+
+    @Override
+    public void published(ChangeBatch batch) {
+        for (Event event : batch.events()) {
+            if (event.kind() == Event.Kind.DELETE && event.key().startsWith(PROXIES)) {
+                recordProxy(event);
+            }
+            for (Map.Entry<Bytes, DiscoveryKeys> registry : registries.entrySet()) {
+                if (event.key().startsWith(registry.getKey())) {
+                    record(event, registry.getValue());
+                } else if (event.key().startsWith(COPIES)) {
+                    String site = event.key().toUtf8().split("/", 3)[1];
+                    if (SiteKeys.isName(site)) {
+                        record(event, new SiteKeys(site).copyOf(registry.getValue()));
+                    }
+                }
+            }
+        }
+        origins.clear();
+        journal.advanceTo(batch.revision());
+    }
+
+    @Override
+    public void restored(long revision) {
+        stagedRevision = revision;
+        journal.advanceTo(revision);
+    }
+
+    /** A proxy is not a service, but the expiry of its status is also kept, as the only sign that it has died. */
+    private void recordProxy(Event deletion) {
+        if (originOf(deletion).deletion() == Cause.EXPIRED) {
+            journal.add(new ServiceEvent(
+                    PROXIES.toUtf8(),
+                    nameOfProxy(deletion.key()),
+                    "",
+                    Cause.EXPIRED,
+                    deletion.revision(),
+                    System.currentTimeMillis(),
+                    "",
+                    ""));
+        }
+    }
+
+    /** Returns whether a revision deleted the status of a proxy because its lease expired. Thread-safe. */
+    public boolean isProxyExpiry(Bytes key, long revision) {
+        return journal.last(PROXIES.toUtf8(), nameOfProxy(key), revision, event -> event.revision() == revision)
+                .isPresent();
+    }
+
+    private static String nameOfProxy(Bytes key) {
+        return ServiceEvent.idOf(key.slice(PROXIES.length()).toUtf8());
+    }
+
+    private Origin originOf(Event event) {
+        return origins.getOrDefault(event.revision(), new Origin("", Cause.REMOVED));
+    }
+
+    private void record(Event event, DiscoveryKeys registry) {
+        Origin origin = originOf(event);
+        Optional<String> retired = registry.parseRetirementKey(event.key());
+        if (retired.isPresent() && event.kind() == Event.Kind.PUT) {
+            ParsedKey wholeService = new ParsedKey(retired.get(), DiscoveryKeys.KeyType.SETTINGS, "");
+            add(new Change(event, registry, wholeService, origin), Cause.RETIRED, "");
+        }
+        registry.parse(event.key()).ifPresent(key -> record(new Change(event, registry, key, origin)));
+    }
+
+    private void record(Change change) {
+        boolean isPut = change.event().kind() == Event.Kind.PUT;
+        try {
+            switch (change.key().keyType()) {
+                case INSTANCE -> {
+                    if (isPut) {
+                        recordInstance(change);
+                    } else {
+                        Cause deletion = change.origin().deletion();
+                        boolean hasLeft = deletion != Cause.EXPIRED && stateBefore(change) == Cause.DRAINED;
+                        add(change, hasLeft ? Cause.LEFT : deletion, "");
+                    }
+                }
+                case OVERRIDE -> {
+                    if (isPut) {
+                        add(change, Cause.OVERRIDDEN, describe(DiscoveryJsonCodec.decodeOverride(valueOf(change))));
+                    } else {
+                        add(change, Cause.RESET, change.origin().deletion() == Cause.EXPIRED ? "its time was up" : "");
+                    }
+                }
+                case SETTINGS -> {}
+            }
+        } catch (MalformedValueException malformed) {
+            // Consumers ignore such a value too, and the page of the service shows it.
+        }
+    }
+
+    private static Bytes valueOf(Change change) {
+        return change.event().kv().value();
+    }
+
+    private void recordInstance(Change change) {
+        ServiceInstance instance = DiscoveryJsonCodec.decodeInstance(
+                change.key().service(), change.key().id(), valueOf(change));
+        Cause before = Cause.RECOVERED;
+        if (change.event().isCreate()) {
+            add(change, Cause.REGISTERED, describe(instance));
+        } else {
+            before = stateBefore(change);
+        }
+        Cause state = stateOf(instance);
+        if (state != before) {
+            String health = instance.attributes().metadata().getOrDefault(InstanceAttributes.HEALTH, "");
+            add(change, state, state == Cause.FAILED ? health : "");
+        }
+    }
+
+    /** Returns the event that leads to the state of an instance. */
+    private static Cause stateOf(ServiceInstance instance) {
+        if (Presence.of(instance) == Presence.CRASHED) {
+            return Cause.CRASHED;
+        }
+        return switch (instance.status()) {
+            case UP, DEGRADED, WARMING -> Cause.RECOVERED;
+            case FAILING -> Cause.FAILED;
+            case DRAINING -> Cause.DRAINED;
+            case MAINTENANCE -> Cause.MAINTENANCE;
+        };
+    }
+
+    /** Uses the journal, because the previous value may be on disk or compacted. */
+    private Cause stateBefore(Change change) {
+        String id = ServiceEvent.idOf(change.key().id());
+        return journal.last(
+                        change.registry().root(),
+                        change.key().service(),
+                        change.event().revision() - 1,
+                        event -> event.cause().isOfRecord() && event.id().equals(id))
+                .map(ServiceEvent::cause)
+                .filter(UNAVAILABLE::contains)
+                .orElse(Cause.RECOVERED);
+    }
+
+    private static String describe(ServiceInstance instance) {
+        String version = instance.attributes().version();
+        return "on " + instance.host() + (version.isEmpty() ? "" : ", version " + version);
+    }
+
+    private static String describe(InstanceOverride override) {
+        return Stream.of(
+                                override.status().map(InstanceStatus::text),
+                                override.weight().map(weight -> "weight " + weight))
+                        .flatMap(Optional::stream)
+                        .collect(Collectors.joining(", "))
+                + (override.reason().isEmpty() ? "" : ": " + override.reason());
+    }
+
+    private void add(Change change, Cause cause, String detail) {
+        if (change.key().service().length() <= ServiceEvent.MAX_NAME_CHARS) {
+            ServiceEvent event = new ServiceEvent(
+                    change.registry().root(),
+                    change.key().service(),
+                    change.key().id(),
+                    cause,
+                    change.event().revision(),
+                    System.currentTimeMillis(),
+                    // A member reports a crash in the name of the instance's user.
+                    cause == Cause.CRASHED ? "" : change.origin().user(),
+                    detail);
+            journal.add(event);
+            listener.accept(event);
+        }
+    }
+}
