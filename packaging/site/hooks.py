@@ -24,7 +24,7 @@ TIMEOUT_SECONDS = 180
 
 # Commands whose help lists subcommands that have their own help, and the others.
 GROUPS = ["pharos apps", "pharos cluster", "pharos services", "pharos config", "pharos sites", "pharos quota",
-          "haproxy-template"]
+          "pharos locks", "pharos queues", "haproxy-template"]
 SINGLE = ["pharos doctor", "pharos top", "pharos backup", "pharos backup list", "pharos backup verify", "pharos restore",
           "pharos undo", "pharos agent", "pharos server", "etcdctl", "etcdutl"]
 

@@ -90,6 +90,7 @@ nav:
       - operate/applications.md
       - operate/operations.md
       - operate/monitoring.md
+      - operate/troubleshooting.md
       - operate/console.md
       - operate/discovery-operations.md
       - operate/quotas.md

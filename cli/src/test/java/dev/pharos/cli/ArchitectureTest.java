@@ -16,8 +16,9 @@ final class ArchitectureTest {
             .allow("pharos.services", "frame.output", "frame")
             .allow("pharos.config", "frame.output", "frame", "pharos.services")
             .allow("pharos.apps", "frame.output", "frame", "pharos.services")
+            .allow("pharos.coordination", "frame", "pharos.services")
             .allow("pharos.operate", "frame", "pharos.services")
-            .allow("pharos.backup", "frame.output", "frame", "pharos.services", "pharos.operate")
+            .allow("pharos.backup", "frame.output", "frame", "pharos.services")
             .allow("pharos.cluster", "frame.output", "frame", "pharos.services", "pharos.backup")
             .allow(
                     "pharos",
@@ -25,6 +26,7 @@ final class ArchitectureTest {
                     "pharos.apps",
                     "pharos.services",
                     "pharos.config",
+                    "pharos.coordination",
                     "pharos.operate",
                     "pharos.backup",
                     "pharos.cluster")

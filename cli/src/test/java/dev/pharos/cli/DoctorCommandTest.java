@@ -15,6 +15,7 @@ import dev.pharos.client.kv.Kv;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
+import dev.pharos.runtime.process.CertificateAuthority;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
@@ -29,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -76,6 +78,51 @@ final class DoctorCommandTest {
     }
 
     @Test
+    @Tag("long")
+    void it_logs_in_without_a_leader_even_if_the_console_is_off() throws Exception {
+        try (OperatedCluster site = new OperatedCluster(folder, 3, "--enable-console=false").withUsers()) {
+            site.member(1).stop();
+            site.member(2).stop();
+
+            Await.until(() -> site.run("doctor --command-timeout 1s")
+                    .out()
+                    .matches("(?s)CRITICAL  The cluster has no leader.*Member m0 is unreachable.*Checked: members.*"));
+            assertThat(site.run("doctor --command-timeout 1s --user root:wrong").err())
+                    .contains("password");
+        }
+    }
+
+    @Test
+    void an_expired_certificate_is_not_taken_for_a_dead_member() throws Exception {
+        CertificateAuthority authority = CertificateAuthority.create("test", Duration.ofDays(365));
+        Path ca = folder.resolve("ca.pem");
+        Path certificate = folder.resolve("server.pem");
+        Path key = folder.resolve("server.key");
+        List<String> hosts = List.of("127.0.0.1");
+        CertificateAuthority.write(authority.identity(), ca, folder.resolve("ca.key"));
+        CertificateAuthority.write(authority.issue("m", hosts, Duration.ofSeconds(-1)), certificate, key);
+        String url = "https://127.0.0.1:" + FreePort.next();
+        try (OperatedCluster site = new OperatedCluster(folder.resolve("data"), 1)) {
+            site.member(1).stop();
+            site.member(1)
+                    .start(
+                            "--cert-file=" + certificate,
+                            "--key-file=" + key,
+                            "--listen-client-urls=" + site.member(1).clientUrl() + "," + url);
+            String[] doctor = ("doctor --command-timeout 1s --endpoints " + url + " --cacert " + ca).split(" ");
+
+            assertThat(ServicesCommandsTest.pharos(Map.of(), doctor).out())
+                    .startsWith("CRITICAL  The certificate of 1 member has expired")
+                    .contains("pharos cluster renew")
+                    .doesNotContain("quorum", "Start the members")
+                    .endsWith("1 problem.\n");
+
+            CertificateAuthority.write(authority.issue("m", hosts, Duration.ofDays(90)), certificate, key);
+            Await.until(() -> ServicesCommandsTest.pharos(Map.of(), doctor).status() == 0);
+        }
+    }
+
+    @Test
     void a_service_is_critical_only_if_no_site_serves_it() throws Exception {
         try (OperatedCluster site = new OperatedCluster(folder, 1)) {
             Kv kv = site.connect("", 1).kv();
@@ -113,6 +160,11 @@ final class DoctorCommandTest {
                     .startsWith("CRITICAL  No site has an instance of orders")
                     .endsWith("1 problem.\n");
             awaitMetric(site, "pharos_registry_reachable_instances{folder=\"discovery\",service=\"orders\"} 0");
+            site.member(1).stop();
+            site.member(1).start();
+            awaitMetric(site, "pharos_registry_reachable_instances{folder=\"discovery\",service=\"orders\"} 0");
+            site.succeed("services retire orders");
+            assertThat(site.problems()).isEmpty();
             awaitMetric(site, "pharos_top_tenants{measure=\"writes_1m\",tenant=\"address 127.0.0.1\"}");
             awaitMetric(site, "pharos_disk_free_bytes ");
             site.succeed("backup --once --to " + folder.resolve("backup"));

@@ -273,7 +273,8 @@ public final class ConnectionFlags {
                         .allMatch(name -> name.equals("user") || value(name).isEmpty());
     }
 
-    private Optional<Credentials> credentials() {
+    /** Returns the login; empty if there is none, as with a client certificate. */
+    public Optional<Credentials> credentials() {
         return value("auth-jwt-token")
                 .<Credentials>map(Credentials.Token::new)
                 .or(() -> file("token-file").map(Credentials.TokenFile::new))

@@ -13,6 +13,8 @@ import dev.pharos.cli.pharos.backup.UndoCommand;
 import dev.pharos.cli.pharos.cluster.ClusterCommand;
 import dev.pharos.cli.pharos.cluster.InitCommand;
 import dev.pharos.cli.pharos.config.ConfigCommands;
+import dev.pharos.cli.pharos.coordination.LockCommands;
+import dev.pharos.cli.pharos.coordination.QueueCommands;
 import dev.pharos.cli.pharos.operate.DoctorCommand;
 import dev.pharos.cli.pharos.operate.QuotaCommands;
 import dev.pharos.cli.pharos.operate.TopCommand;
@@ -39,6 +41,12 @@ public record CommandGroup(String name, String summary, List<Flag> flags, List<C
                 Optional.of(new CommandGroup(
                         name, AppsCommands.SUMMARY, ServicesContext.CONNECTION_FLAGS, AppsCommands.all()));
             case "services" -> Optional.of(services());
+            case "locks" ->
+                Optional.of(new CommandGroup(
+                        name, LockCommands.SUMMARY, ServicesContext.CONNECTION_FLAGS, LockCommands.all()));
+            case "queues" ->
+                Optional.of(new CommandGroup(
+                        name, QueueCommands.SUMMARY, ServicesContext.CONNECTION_FLAGS, QueueCommands.all()));
             case "sites" -> Optional.of(sites());
             case "config" ->
                 Optional.of(new CommandGroup(name, ConfigCommands.SUMMARY, ConfigCommands.FLAGS, ConfigCommands.all()));

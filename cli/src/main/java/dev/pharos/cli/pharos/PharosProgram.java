@@ -40,6 +40,8 @@ public final class PharosProgram extends CommandLineProgram {
             new Choice("cluster", "Changes the members of a cluster, or runs a cluster on this machine"),
             new Choice("apps", "Creates applications with their permissions and credentials"),
             new Choice("services", "Shows and manages services"),
+            new Choice("locks", "Shows who holds and who waits for locks and elections, and releases them"),
+            new Choice("queues", "Shows queues, dead letters and the lag of topics"),
             new Choice("config", "Publishes shared configuration, and shows which version each instance runs"),
             new Choice("sites", "Shows the links from other sites, and drains this site"),
             new Choice("doctor", "Diagnoses problems in a cluster, an agent or a data directory"),

@@ -28,7 +28,9 @@ public record EndpointFailures(String description, Set<Cause> causes) implements
         /** The client or the server rejected the other's certificate. */
         CERTIFICATE,
         /** The member is running but has no leader. */
-        NO_LEADER
+        NO_LEADER,
+        /** The certificate of the server, or of its CA, has expired. */
+        CERTIFICATE_EXPIRED
     }
 
     public EndpointFailures {

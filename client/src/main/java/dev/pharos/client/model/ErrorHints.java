@@ -55,6 +55,14 @@ public final class ErrorHints {
                     Cause.CERTIFICATE,
                     "the server certificate is not signed by a trusted CA: check that the endpoint belongs to your"
                             + " cluster, or set TlsOptions.caCertificates"),
+            new ConnectionHint(
+                    "NotAfter",
+                    Cause.CERTIFICATE_EXPIRED,
+                    "the server certificate or its CA has expired: renew it, or correct the clock of this machine"),
+            new ConnectionHint(
+                    "NotBefore",
+                    Cause.CERTIFICATE,
+                    "the server certificate is not valid yet: check the clocks of this machine and of the issuer"),
             new ConnectionHint("No subject alternative", Cause.CERTIFICATE, OTHER_HOST),
             new ConnectionHint("No name matching", Cause.CERTIFICATE, OTHER_HOST),
             new ConnectionHint(

@@ -65,10 +65,9 @@ record Rollback(ConfigStore store, ConfigState state) {
     /** Returns the present files, with those that one version changed as they were before it. */
     SortedMap<String, Bytes> without(long number) {
         SortedMap<String, Bytes> after = store.filesOf(state, number);
-        String goBack = "To go back to that version instead, run: " + command("--to " + number);
         if (!state.versions().containsKey(number - 1)) {
-            throw rejection(
-                    "version " + number + " is the oldest, so there is no earlier content to restore. " + goBack);
+            throw rejection("version " + number + " is the oldest, so there is no earlier content to restore."
+                    + " Correct the files, and push them");
         }
         SortedMap<String, Bytes> before = store.filesOf(state, number - 1);
         List<String> changed = ConfigVersion.differences(before, after);
@@ -80,7 +79,8 @@ record Rollback(ConfigStore store, ConfigState state) {
         conflicts.retainAll(ConfigVersion.differences(before, state.files()));
         if (!conflicts.isEmpty()) {
             throw rejection(String.join(", ", conflicts) + " changed again after version " + number
-                    + ", so that version cannot be reverted alone. " + goBack);
+                    + ", so that version cannot be reverted alone. To discard it together with all later versions, run: "
+                    + command("--to " + (number - 1)));
         }
         return presentFilesWith(changed, before);
     }

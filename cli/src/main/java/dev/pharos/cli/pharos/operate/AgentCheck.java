@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import dev.pharos.cli.pharos.operate.Diagnosis.Remedy;
+import dev.pharos.cli.pharos.services.ConsolePages;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

@@ -2,6 +2,7 @@ package dev.pharos.cli.pharos.operate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Throwables;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
@@ -13,10 +14,12 @@ import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.operate.Diagnosis.Problem;
 import dev.pharos.cli.pharos.operate.Diagnosis.Remedy;
+import dev.pharos.cli.pharos.services.ConsolePages;
 import dev.pharos.cli.pharos.services.MemberPage;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.client.model.EndpointFailures;
 import dev.pharos.client.model.EndpointFailures.Cause;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.runtime.process.BuildInfo;
@@ -32,8 +35,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.CertificateExpiredException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +58,21 @@ public final class DoctorCommand implements Command {
                     + " members. If they are lost permanently, see “Lost quorum” in docs/operate/recovery.md.",
             "systemctl start pharos   # on each machine whose member is down; or: pharos cluster start");
 
+    private static final Remedy START_MEMBERS = new Remedy(
+            "Start the members that are down. If a majority is lost permanently, see “Lost quorum” in"
+                    + " docs/operate/recovery.md. If a member does not start, check its log and its files:",
+            "pharos doctor --data-dir /var/lib/pharos   # on its machine");
+    private static final Remedy RENEW = new Remedy(
+            "The members are running, and their data is safe. Check the clock of this machine. Then replace the"
+                    + " certificate files, which the members load without a restart.",
+            "pharos cluster renew   # for a cluster from pharos init");
+    private static final Remedy CHECK_CONNECTION = new Remedy(
+            "A server is listening, so the members may be healthy. Check the endpoints and the TLS settings of this"
+                    + " command, and the validity of its own certificate.",
+            "");
+    private static final Remedy CHECK_LOAD = new Remedy(
+            "An election may be in progress, or the members may be overloaded. Check again:",
+            "pharos doctor --command-timeout 30s");
     private static final Gson JSON =
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
 
@@ -124,54 +144,79 @@ public final class DoctorCommand implements Command {
             throws InterruptedException {
         ConsolePages pages = new ConsolePages(context);
         String root = context.keys().root();
+        Map<String, String> parameters = Map.of(
+                "folder",
+                root,
+                "quick",
+                flags.isTrue("quick") ? "true" : "",
+                "production",
+                flags.isTrue("production") ? "true" : "");
         try {
-            Map<String, String> parameters = Map.of(
-                    "folder",
-                    root,
-                    "quick",
-                    flags.isTrue("quick") ? "true" : "",
-                    "production",
-                    flags.isTrue("production") ? "true" : "");
             JsonObject page = awaitComparison(pages.get("doctor", parameters), pages, parameters, progress);
             addFindings(page);
             if (flags.isTrue("bundle")) {
                 addFiles(page, pages);
             }
         } catch (CallFailedException failure) {
-            String reasons = ErrorHint.of(failure).replaceFirst("^Hint: ", "");
-            boolean hasResponded = !failure.isTransient() || failure.code() == Status.Code.INTERNAL;
-            if (hasResponded || failure.endpointFailures().has(Cause.CERTIFICATE)) {
+            if (!failure.isTransient() || failure.code() == Status.Code.INTERNAL) {
                 throw failure;
             }
-            List<String> waiting = context.client().endpoints().stream()
-                    .flatMap(endpoint -> askWhyWaiting(endpoint, context).stream())
-                    .toList();
-            if (!waiting.isEmpty()) {
-                waiting.forEach(member -> diagnosis.add("member-waiting", true, member, "", START_OTHERS));
-                return;
-            }
-            boolean lacksLeader = failure.endpointFailures().has(Cause.NO_LEADER);
-            diagnosis.add(
-                    lacksLeader ? "no-leader" : "no-answer",
-                    true,
-                    lacksLeader ? "The cluster has no leader, so clients cannot log in" : "No member responds",
-                    reasons.isEmpty() ? failure.description() : reasons,
-                    new Remedy(
-                            "Start the members that are down. If a majority is lost permanently, see “Lost quorum” in"
-                                    + " docs/operate/recovery.md. If a member does not start,"
-                                    + " check its log and its files:",
-                            "pharos doctor --data-dir /var/lib/pharos   # on its machine"));
+            checkWithoutLogin(context, failure, parameters);
         }
     }
 
-    /** A member that has started without a quorum serves only HTTP, with the reason and a Retry-After header. */
-    private static Optional<String> askWhyWaiting(Endpoint endpoint, ServicesContext context) {
-        try {
-            return Optional.of(MemberPage.fetch(endpoint, "/health", context.tls(), PROBE_TIMEOUT))
-                    .filter(page -> page.status() == 503 && page.isTemporary())
-                    .map(MemberPage::text);
-        } catch (IOException silent) {
-            return Optional.empty();
+    /** A login needs a leader. Over HTTP, each member checks the password itself. */
+    private void checkWithoutLogin(
+            ServicesContext context, CallFailedException failure, Map<String, String> parameters) {
+        boolean hasFindings = false;
+        List<String> waiting = new ArrayList<>();
+        List<String> expired = new ArrayList<>();
+        List<String> silent = new ArrayList<>();
+        for (Endpoint endpoint : context.client().endpoints()) {
+            try {
+                MemberPage page = hasFindings
+                        ? MemberPage.fetch(endpoint, "/version", context.tls(), PROBE_TIMEOUT)
+                        : context.fetchPage(endpoint, "doctor", parameters);
+                // A member that has started without a quorum answers every request like this.
+                if (page.status() == 503 && page.isTemporary()) {
+                    waiting.add(page.text());
+                } else if (page.status() == 401) {
+                    throw ExitException.error("the user name or the password is missing or wrong");
+                } else if (page.status() == 200 && !hasFindings) {
+                    addFindings(ConsolePages.parse(page.text()));
+                    hasFindings = true;
+                }
+            } catch (IOException unreachable) {
+                Throwable cause = Throwables.getRootCause(unreachable);
+                (cause instanceof CertificateExpiredException ? expired : silent)
+                        .add(endpoint + ": " + cause.getMessage());
+            }
+        }
+        if (!expired.isEmpty()) {
+            String title = "The certificate of " + TerminalText.count(expired.size(), "member") + " has expired";
+            diagnosis.add("certificate-expired", true, title, String.join("; ", expired), RENEW);
+        }
+        waiting.forEach(member -> diagnosis.add("member-waiting", true, member, "", START_OTHERS));
+        if (diagnosis.problems.stream().noneMatch(Problem::isCritical)) {
+            addUnexplained(failure, hasFindings);
+        } else if (!hasFindings) {
+            silent.forEach(endpoint -> diagnosis.skipped.add("the member at " + endpoint));
+        }
+    }
+
+    /** Advises a recovery only if nothing shows that the members are running. */
+    private void addUnexplained(CallFailedException failure, boolean hasResponse) {
+        EndpointFailures failures = failure.endpointFailures();
+        String hint = ErrorHint.of(failure).replaceFirst("^Hint: ", "");
+        String cause = hint.isEmpty() ? failure.description() : hint;
+        if (failures.has(Cause.CERTIFICATE) || failures.has(Cause.WRONG_PROTOCOL)) {
+            diagnosis.add("cannot-connect", true, "The connection to the members fails", cause, CHECK_CONNECTION);
+        } else if (failures.has(Cause.NO_LEADER)) {
+            diagnosis.add("no-leader", true, "The cluster has no leader", cause, START_MEMBERS);
+        } else if (hasResponse) {
+            diagnosis.add("slow-answer", true, "A member is running, but a call to it failed", cause, CHECK_LOAD);
+        } else {
+            diagnosis.add("no-answer", true, "No member responds", cause, START_MEMBERS);
         }
     }
 

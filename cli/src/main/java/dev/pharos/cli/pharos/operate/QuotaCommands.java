@@ -6,6 +6,7 @@ import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.pharos.services.ConsolePages;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;

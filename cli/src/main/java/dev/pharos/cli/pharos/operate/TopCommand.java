@@ -7,6 +7,7 @@ import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ProcessContext;
 import dev.pharos.cli.frame.RunningCommand;
+import dev.pharos.cli.pharos.services.ConsolePages;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.runtime.process.ExitException;

@@ -9,6 +9,7 @@ import dev.pharos.formats.registry.InstanceOverride;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
+import dev.pharos.runtime.text.TerminalText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -144,7 +145,8 @@ final class InstanceCommands {
                     return;
                 }
                 throw ExitException.error(ByteText.ofUnicode("the drain was applied, but not all " + summary.count()
-                        + " consumers of " + service + " acknowledged it in time"));
+                        + " consumers of " + service + " acknowledged it in time; see: pharos services callers "
+                        + TerminalText.shellWord(service)));
             }
             Thread.sleep(POLL_MILLIS);
             summary = context.registry().consumers(service);

@@ -151,7 +151,7 @@ record InstanceFormatter(Instant now) {
     }
 
     /** The two largest units, such as {@code 3d4h}, {@code 2h5m} or {@code 8s}; 0s for a negative duration. */
-    private static String approximate(Duration duration) {
+    static String approximate(Duration duration) {
         long seconds = Math.max(0, duration.toSeconds());
         long minutes = seconds / 60;
         long hours = minutes / 60;

@@ -16,7 +16,8 @@ import javax.net.ssl.HttpsURLConnection;
 
 /** The response of a member to an HTTP request, which it also serves while it has no quorum. */
 public record MemberPage(int status, boolean isTemporary, String text) {
-    private static final int MAX_BYTES = 1000;
+    private static final int MAX_ERROR_BYTES = 1000;
+    private static final int MAX_BYTES = 4 << 20;
 
     /**
      * Requests a page without a login.
@@ -24,6 +25,13 @@ public record MemberPage(int status, boolean isTemporary, String text) {
      * @throws IOException if the member does not respond
      */
     public static MemberPage fetch(Endpoint endpoint, String path, Optional<TlsOptions> tls, Duration timeout)
+            throws IOException {
+        return fetch(endpoint, path, tls, timeout, Optional.empty());
+    }
+
+    /** @param authorization the value of the header */
+    static MemberPage fetch(
+            Endpoint endpoint, String path, Optional<TlsOptions> tls, Duration timeout, Optional<String> authorization)
             throws IOException {
         if (endpoint.path().isPresent()) {
             throw new IOException("Unix sockets are not supported");
@@ -35,6 +43,8 @@ public record MemberPage(int status, boolean isTemporary, String text) {
         if (http instanceof HttpsURLConnection https && tls.isPresent()) {
             https.setSSLSocketFactory(tls.get().toClientTls().loadForSockets());
         }
+        authorization.ifPresent(value -> http.setRequestProperty("Authorization", value));
+        http.setInstanceFollowRedirects(false);
         http.setConnectTimeout(Ints.saturatedCast(timeout.toMillis()));
         http.setReadTimeout(http.getConnectTimeout());
         int status = http.getResponseCode();
@@ -42,7 +52,9 @@ public record MemberPage(int status, boolean isTemporary, String text) {
             return new MemberPage(
                     status,
                     http.getHeaderField("Retry-After") != null,
-                    body == null ? "" : new String(body.readNBytes(MAX_BYTES), UTF_8).strip());
+                    body == null
+                            ? ""
+                            : new String(body.readNBytes(status == 200 ? MAX_BYTES : MAX_ERROR_BYTES), UTF_8).strip());
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.pharos.cli.pharos.services;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.gson.JsonElement;
 import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Flag;
@@ -9,7 +11,9 @@ import dev.pharos.cli.pharos.services.RegistryReader.ConsumerSummary;
 import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
 import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.Credentials;
 import dev.pharos.client.TlsOptions;
+import dev.pharos.client.model.Endpoint;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.admin.DiscoveryAdmin;
 import dev.pharos.formats.registry.DiscoveryKeys;
@@ -19,8 +23,13 @@ import dev.pharos.recovery.backup.LiveCluster;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.TerminalText;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -168,6 +177,39 @@ public final class ServicesContext implements AutoCloseable {
         return flags.tls();
     }
 
+    /** Requests the data of a console page over HTTP, which needs no leader. */
+    public MemberPage fetchPage(Endpoint endpoint, String page, Map<String, String> parameters) throws IOException {
+        String query = parameters.entrySet().stream()
+                .map(parameter -> parameter.getKey() + "=" + URLEncoder.encode(parameter.getValue(), UTF_8))
+                .collect(Collectors.joining("&"));
+        return MemberPage.fetch(
+                endpoint,
+                "/ui/api/" + page + "?" + query,
+                tls(),
+                timeout.plus(ConsolePages.SERVER_WAIT),
+                authorization());
+    }
+
+    private Optional<String> authorization() throws IOException {
+        Credentials credentials = flags.credentials().orElse(null);
+        if (credentials instanceof Credentials.UserPassword login) {
+            return Optional.of(basic(login.user(), login.password()));
+        } else if (credentials instanceof Credentials.PasswordFile login) {
+            return Optional.of(basic(login.user(), firstLineOf(login.file())));
+        } else if (credentials instanceof Credentials.TokenFile token) {
+            return Optional.of(firstLineOf(token.file()));
+        }
+        return credentials instanceof Credentials.Token token ? Optional.of(token.token()) : Optional.empty();
+    }
+
+    private static String firstLineOf(Path file) throws IOException {
+        return Files.readString(file).lines().findFirst().orElse("");
+    }
+
+    private static String basic(String user, String password) {
+        return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(UTF_8));
+    }
+
     public DiscoveryKeys keys() {
         return keys;
     }
@@ -197,7 +239,12 @@ public final class ServicesContext implements AutoCloseable {
      */
     ServiceRecord service(String name) {
         ExitException.checkingArguments(() -> keys.servicePrefix(name));
-        return registry().service(name).orElseThrow(() -> notFound(name, "the registry has no service " + name));
+        return registry()
+                .service(name)
+                .orElseThrow(() -> notFound(
+                        name,
+                        "the registry has no service " + name + "; if it had instances, see: pharos services events "
+                                + TerminalText.shellWord(name)));
     }
 
     /**
