@@ -44,7 +44,8 @@ public enum ProblemKind {
             "The disk of {member} takes {millis} ms per write",
             "A write should take less than 10 ms. Stop other processes that use the disk, or put --wal-dir on a"
                     + " dedicated disk. If this member is the leader, transfer leadership in the meantime.",
-            "etcdctl --endpoints {leaderUrl} move-leader {otherId}"),
+            // etcdctl rejects the flag --endpoints in a shell that has the variable.
+            "ETCDCTL_ENDPOINTS={leaderUrl} etcdctl move-leader {otherId}"),
     NETWORK_SLOW(
             "A round trip from {member} to {peer} takes {millis} ms",
             "This delays writes. Check the network and the CPU load of both machines. Each distant site needs its own"

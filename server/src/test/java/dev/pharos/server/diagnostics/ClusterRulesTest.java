@@ -33,7 +33,7 @@ final class ClusterRulesTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             "version":"1"        | "version":"2"        | The members run different versions: 1; 2
             "memoryPercent":79   | "memoryPercent":80   | use 80% of their memory limit on m1
-            "syncMillis":50 | "syncMillis":51 | 51 ms per write: etcdctl --endpoints http://m1:1 move-leader 3
+            "syncMillis":50 | "syncMillis":51 | 51 ms per write: ETCDCTL_ENDPOINTS=http://m1:1 etcdctl move-leader 3
             {"2":150}            | {"2":151}            | from m1 to m2 takes 151 ms: ping m2
             "failedProposals":0  | "failedProposals":1  | Member m1 is stalled at log entry 0
             "sizeInUse":1        | "sizeInUse":80000    | The store of m1 has reached 80% of its quota
