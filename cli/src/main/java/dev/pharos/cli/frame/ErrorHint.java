@@ -5,7 +5,9 @@ import dev.pharos.client.model.EndpointFailures;
 import dev.pharos.client.model.EndpointFailures.Cause;
 import dev.pharos.runtime.process.ToolLogging;
 import dev.pharos.runtime.text.ByteText;
+import dev.pharos.runtime.text.TerminalText;
 import dev.pharos.wire.error.EtcdError;
+import java.util.List;
 import java.util.Map;
 
 /** Suggests what to do about a failed call. The hint is a line of its own, because scripts may read the error. */
@@ -75,9 +77,25 @@ public final class ErrorHint {
         if (permission == null || arguments.positional().isEmpty()) {
             return user + " has no permission for this command; use a user with the role root";
         }
-        String key = arguments.positional().get(0);
-        return user + " has no permission to " + permission + " " + key
-                + ". A user with the role root can grant it: etcdctl role grant-permission ROLE " + permission + " "
-                + key;
+        // A grant replaces the role's permission for the same keys, so "write" would revoke the permission to read.
+        return user + " has no permission to " + permission + " "
+                + arguments.positional().get(0)
+                + ". A user with the role root can grant it: etcdctl role grant-permission ROLE "
+                + (permission.equals("write") ? "readwrite " : "read ") + keysOf(command, arguments);
+    }
+
+    /** Returns the key or the range of a command, as arguments for a shell. */
+    private static String keysOf(String command, ParsedArguments arguments) {
+        List<String> words = arguments.positional();
+        String key = TerminalText.shellWord(words.get(0));
+        for (String flag : List.of("prefix", "from-key")) {
+            if (arguments.isSet(flag) && arguments.isTrue(flag)) {
+                return key + " --" + flag;
+            }
+        }
+        // What follows two dashes is the program that a watch runs.
+        int keys = words.size() - (command.equals("watch") ? Math.max(0, arguments.countAfterDashes()) : 0);
+        boolean hasRangeEnd = !command.equals("put") && keys > 1;
+        return hasRangeEnd ? key + " " + TerminalText.shellWord(words.get(1)) : key;
     }
 }

@@ -25,7 +25,7 @@ final class ErrorHintTest {
     void a_missing_permission_is_explained_with_user_and_key() {
         assertThat(ErrorHint.of(forbidden, "put", line("ann:secret", "b", "1")))
                 .isEqualTo("Hint: the user ann has no permission to write b. A user with the role root can grant it:"
-                        + " etcdctl role grant-permission ROLE write b");
+                        + " etcdctl role grant-permission ROLE readwrite b");
         assertThat(ErrorHint.of(forbidden, "get", line("ann", "b"))).contains("the user ann", "to read b");
         assertThat(ErrorHint.of(forbidden, "user list", line("ann"))).contains("the user ann", "role root");
     }
