@@ -160,7 +160,7 @@ public final class AppsCommands {
                 throw new IllegalStateException("the application " + name
                         + " exists, and its password cannot be read back. Omit --out to add permissions, or"
                         + " write new credentials with: pharos apps rotate "
-                        + name);
+                        + name + " --out " + TerminalText.shellWord(fileOf(name).toString()));
             }
             issuer.requireCurrent(name, fileOf(name));
         }
