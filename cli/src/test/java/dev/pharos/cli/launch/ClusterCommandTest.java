@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import dev.pharos.cli.launch.ClusterShell.Row;
 import dev.pharos.cli.launch.Launcher.Ended;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,6 +13,8 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -118,7 +121,7 @@ class ClusterCommandTest {
             Ended frozen = shell.run("start", "m1");
             assertThat(frozen.exitCode()).isEqualTo(1);
             assertThat(frozen.err()).contains("m1 is frozen");
-            done(shell.run("resume", "m1"));
+            done(follow(shell, frozen.err(), "resume"));
 
             String dead = shell.row("m2").pid();
             done(shell.run("kill", "m2"));
@@ -133,9 +136,31 @@ class ClusterCommandTest {
             done(shell.run("restart"));
             assertThat(shell.awaitLeader()).extracting(Row::health).containsOnly("ok");
             assertThat(shell.status()).extracting(Row::pid).doesNotContainAnyElementsOf(before);
+            removeAsAdvised(shell);
             done(shell.run("pause", "m3"));
             done(shell.run("stop"));
         }
+    }
+
+    private static void removeAsAdvised(ClusterShell shell) throws Exception {
+        done(shell.run("stop", "m2"));
+        shell.awaitLeader();
+        shell.set("ETCDCTL_ENDPOINTS", shell.row("m1").clients());
+        StringBuilder diagnosis = new StringBuilder();
+        Await.until(() -> diagnosis
+                        .append(shell.pharos(List.of("doctor", "--quick")).out())
+                        .indexOf("Member m2 is unreachable")
+                >= 0);
+        done(follow(shell, diagnosis.toString(), "remove"));
+        assertThat(shell.awaitLeader()).extracting(Row::name).containsExactly("m1", "m3");
+    }
+
+    /** Runs the command of {@code pharos cluster} that a message recommends. */
+    private static Ended follow(ClusterShell shell, String message, String command) throws InterruptedException {
+        Matcher advice =
+                Pattern.compile("pharos cluster (" + command + "[ \\w]*)").matcher(message);
+        assertThat(advice.find()).as(message).isTrue();
+        return shell.run(advice.group(1).split(" "));
     }
 
     @Test

@@ -110,6 +110,8 @@ class RunbookTest {
         String dead = shell.row("m2").id();
         follow(shell, "bin/pharos cluster kill m2");
         DurableDirectories.remove(shell.cluster().resolve("m2/data"));
+        String advice = shell.run("start", "m2").err().replaceFirst("(?s).*lost its data, run ([^.]+).*", "$1");
+        assertThat(Runbook.cluster("Replace a dead member")).anyMatch(block -> block.contains("bin/" + advice + "\n"));
         follow(shell, Runbook.cluster("Replace a dead member"));
         assertHealthy(shell, "m1", "m2", "m3");
         assertThat(shell.row("m2").id()).isNotEqualTo(dead);

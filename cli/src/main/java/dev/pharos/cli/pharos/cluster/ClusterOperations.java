@@ -268,7 +268,21 @@ final class ClusterOperations implements AutoCloseable {
         }
     }
 
-    void remove(String name) throws IOException, InterruptedException {
+    /** {@code pharos doctor} and the alerts name a member by its ID. */
+    private String nameOf(String nameOrId) throws IOException, InterruptedException {
+        if (directory.find(nameOrId).isPresent()) {
+            return nameOrId;
+        }
+        return calls.members(findContact(nameOrId)).stream()
+                .filter(member -> !member.getName().isEmpty()
+                        && Long.toHexString(member.getID()).equals(nameOrId))
+                .map(Member::getName)
+                .findFirst()
+                .orElse(nameOrId);
+    }
+
+    void remove(String nameOrId) throws IOException, InterruptedException {
+        String name = nameOf(nameOrId);
         leave(findContact(name), name);
         Optional<LocalMember> member = directory.find(name);
         if (member.isPresent()) {

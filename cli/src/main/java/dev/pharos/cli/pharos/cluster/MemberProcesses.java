@@ -38,7 +38,8 @@ record MemberProcesses(
                 member.launch(environment, flags);
                 started.add(member);
             } else if (process.get().isFrozen()) {
-                throw new IllegalStateException(member.name() + " is frozen; use pharos cluster resume");
+                throw new IllegalStateException(
+                        member.name() + " is frozen; run: pharos cluster resume " + member.name());
             } else {
                 out.accept(member.name() + " is already running: process "
                         + process.get().pid());
