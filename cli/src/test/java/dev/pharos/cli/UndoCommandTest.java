@@ -277,4 +277,17 @@ final class UndoCommandTest {
                     .containsExactly("app/a");
         }
     }
+
+    @Test
+    void a_reset_does_not_take_an_earlier_repair_for_the_mistake() throws Exception {
+        put("repaired/", "a=1 b=1");
+        long mistake = kv.delete(Delete.prefix("repaired/")).revision();
+        cluster.succeed("undo --yes --prefix repaired/ --revision " + mistake);
+        put("repaired/", "c=1");
+
+        assertThat(cluster.run("undo --dry-run --prefix repaired/ --to " + mistake)
+                        .err())
+                .contains("discards every change")
+                .doesNotContain("likely mistake");
+    }
 }

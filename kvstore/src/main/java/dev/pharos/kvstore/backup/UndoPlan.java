@@ -1,10 +1,13 @@
 package dev.pharos.kvstore.backup;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import dev.pharos.formats.internal.RecipeKeys;
 import dev.pharos.formats.internal.RecipeKeys.LossDetector;
 import dev.pharos.formats.internal.RecipeKeys.Role;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -22,13 +25,14 @@ import java.util.function.Predicate;
  * no step, so the plan of an interrupted undo contains only the remaining steps.
  *
  * <p>The {@linkplain RecipeKeys keys of recipes} are left alone, because reverting them would repeat finished jobs and
- * issue numbers twice. The exception is content that the change itself destroyed.
+ * issue numbers twice. The exception is content that the change itself destroyed, and that has not been used since.
  *
  * @param before the pairs just before the change, in the order of their keys
  * @param now the present pairs, in the order of their keys
  */
 public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change change) {
     private static final KeyValue NONE = KeyValue.getDefaultInstance();
+    private static final int MIN_WRITES_OF_COUNTER = 10;
     private static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
 
     /** What happens to a key. */
@@ -44,7 +48,9 @@ public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change
         /** The key was written or deleted after the change, and stays as it is. */
         CONFLICT,
         /** The key had or has a lease. It belongs to a running application, and stays as it is. */
-        LEASED;
+        LEASED,
+        /** The key is a message of a topic. Its revision is its offset, so all groups would receive it again. */
+        MESSAGE;
 
         public boolean writes() {
             return this == RESTORE || this == REVERT || this == DELETE;
@@ -57,35 +63,41 @@ public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change
      * @param includes tests whether the change wrote or deleted a key
      * @param isWrittenLater tests whether something else wrote or deleted a key afterwards
      * @param deletedKeys the keys that the change deleted, as far as they are known
-     * @param lostContent the items, messages and counters that it deleted although no recipe would have
+     * @param content the keys of recipes that may be reverted, because no recipe made this change
+     * @param overwrites whether later writes are discarded
      */
     public record Change(
             Predicate<ByteString> includes,
             Predicate<ByteString> isWrittenLater,
             Set<ByteString> deletedKeys,
-            Set<ByteString> lostContent) {
+            Set<ByteString> content,
+            boolean overwrites) {
         /** Returns the change that consists of everything up to now. */
         public static Change everything(Set<ByteString> deletedKeys) {
-            return new Change(key -> true, key -> false, deletedKeys, Set.of());
+            return new Change(key -> true, key -> false, deletedKeys, Set.of(), false);
         }
 
-        /** Returns the change between two states, for revisions whose events are not available. */
-        public static Change between(
-                Iterable<KeyValue> earlier, Iterable<KeyValue> later, Predicate<ByteString> isWrittenLater) {
+        /** Returns the change of one revision from the states of a range before and after it. */
+        public static Change ofRevision(
+                KeyRange range,
+                Iterable<KeyValue> earlier,
+                Iterable<KeyValue> later,
+                Predicate<ByteString> isWrittenLater) {
             Set<ByteString> changed = new HashSet<>();
-            LossDetector detector = new LossDetector();
+            LossDetector detector = lossDetectorFor(range);
             compare(earlier, later, (key, old, current) -> {
                 if (!isSame(old, current)) {
                     changed.add(key);
                     detector.add(key.toStringUtf8(), !exists(current));
                 }
             });
-            return new Change(changed::contains, isWrittenLater, Set.of(), detector.isLoss() ? changed : Set.of());
+            return new Change(
+                    changed::contains, isWrittenLater, Set.of(), detector.isLoss() ? changed : Set.of(), false);
         }
 
         /** Returns the same change, but lets the undo overwrite later writes to its keys. */
         public Change ignoringLaterWrites() {
-            return new Change(includes, key -> false, deletedKeys, lostContent);
+            return new Change(includes, isWrittenLater, deletedKeys, content, true);
         }
     }
 
@@ -128,16 +140,45 @@ public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change
             if (change.includes().test(key) && !isSame(old, current)) {
                 Role role = roleOf(exists(old) ? old : current);
                 if (role == Role.DATA
-                        || (role == Role.CONTENT && change.lostContent().contains(key))) {
+                        ? !looksLikeCounter(old, current)
+                        : role == Role.CONTENT && mayRevertContent(key, old, current)) {
                     steps.accept(new Step(decide(key, old, current), key, old, current));
-                } else if (role == Role.CONTENT) {
+                } else if (role != Role.BOOKKEEPING) {
                     skippedContent.accept(key);
                 }
             }
         });
         inNeitherState.stream()
-                .filter(change.isWrittenLater().negate())
+                .filter(key -> change.overwrites() || !change.isWrittenLater().test(key))
                 .forEach(key -> steps.accept(new Step(Action.STAYS_DELETED, key, NONE, NONE)));
+    }
+
+    /** Once a recipe has used a key again, only raising a counter that has started from zero is safe. */
+    private boolean mayRevertContent(ByteString key, KeyValue old, KeyValue current) {
+        return change.content().contains(key)
+                && (!change.isWrittenLater().test(key)
+                        || (RecipeKeys.isOwnedCounter(key.toStringUtf8()) && isLower(current, old)));
+    }
+
+    /** Outside the prefix of an application, only its many writes show that a growing number is a counter or an offset. */
+    private static boolean looksLikeCounter(KeyValue old, KeyValue current) {
+        long writes =
+                current.getVersion() - (old.getCreateRevision() == current.getCreateRevision() ? old.getVersion() : 0);
+        return writes >= MIN_WRITES_OF_COUNTER
+                && isLower(old, current)
+                && !RecipeKeys.hasOwner(current.getKey().toStringUtf8());
+    }
+
+    /** Returns whether both values are integers, and the first is lower. A missing key counts as zero. */
+    private static boolean isLower(KeyValue one, KeyValue other) {
+        Long first = exists(one) ? Longs.tryParse(one.getValue().toStringUtf8()) : Long.valueOf(0);
+        Long second = exists(other) ? Longs.tryParse(other.getValue().toStringUtf8()) : Long.valueOf(0);
+        return first != null && second != null && first < second;
+    }
+
+    /** Returns a detector for one revision, of which only the changes in a prefix are known. */
+    public static LossDetector lossDetectorFor(KeyRange prefix) {
+        return new LossDetector(recipe -> prefix.contains(Bytes.fromUtf8(recipe)));
     }
 
     public static Role roleOf(KeyValue pair) {
@@ -162,7 +203,10 @@ public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change
         if (old.getLease() != 0 || current.getLease() != 0) {
             return Action.LEASED;
         }
-        if (change.isWrittenLater().test(key)) {
+        if (RecipeKeys.isMessage(key.toStringUtf8()) && exists(old)) {
+            return Action.MESSAGE;
+        }
+        if (change.isWrittenLater().test(key) && !change.overwrites()) {
             return Action.CONFLICT;
         }
         if (!exists(current)) {

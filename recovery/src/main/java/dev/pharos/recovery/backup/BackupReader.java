@@ -128,25 +128,56 @@ public final class BackupReader {
         }
     }
 
-    /** Reads the newest state that the backup can still provide, whatever is damaged or missing. */
-    static Optional<StoreImage> readNewest(Source source, WorkDirectory work, ProgressLine progress)
+    /**
+     * Reads what the backup has after a revision, as far as it is readable. The first image continues from the snapshot
+     * before the revision, so no compaction has thinned it out. If it ends early, a second one has the newest snapshot.
+     */
+    static List<StoreImage> readAfter(
+            Source source, long revision, WorkDirectory work, ProgressLine progress, Consumer<String> warnings)
             throws IOException, InterruptedException {
         if (source.isFile()) {
-            return Optional.of(StoreImage.of(RawProcessArguments.path(source.location()), new Moment.Latest(), work));
+            return List.of(StoreImage.of(RawProcessArguments.path(source.location()), new Moment.Latest(), work));
         }
         try (BackupArchive archive = source.openArchive(work)) {
-            BackupReader reader = new BackupReader(archive, work, progress, ignored -> {});
-            for (BackupFile candidate : newestFirst(archive.snapshots(), reader.findLatest())) {
-                Optional<SnapshotFile> snapshot = reader.fetch(candidate);
-                if (snapshot.isPresent()) {
-                    return Optional.of(reader.follow(candidate, snapshot.get(), new Moment.Latest())
-                            .image());
-                }
+            BackupReader reader = new BackupReader(archive, work, progress, warnings);
+            Optional<BackupFile> latest = reader.findLatest();
+            List<BackupFile> snapshots = newestFirst(archive.snapshots(), latest);
+            long end = latest.map(BackupFile::revision).orElse(Long.MAX_VALUE);
+            List<StoreImage> images = new ArrayList<>();
+            reader.followFirst(snapshots.stream()
+                            .filter(file -> file.revision() <= revision)
+                            .toList())
+                    .ifPresent(images::add);
+            long reached = images.isEmpty() ? revision : images.get(0).revision();
+            if (reached < end || images.isEmpty()) {
+                reader.followFirst(snapshots.stream()
+                                .filter(file -> file.revision() > reached)
+                                .toList())
+                        .ifPresent(images::add);
+                progress.clear();
+                warnings.accept("warning: the backup has a gap after revision " + reached
+                        + ", so newer counters and users may" + " be missing"
+                        + reader.problems.stream()
+                                .findFirst()
+                                .map(problem -> ": " + problem)
+                                .orElse(""));
             }
-            return Optional.empty();
+            return images;
         } finally {
             progress.clear();
         }
+    }
+
+    /** Follows the first readable snapshot as far as its changes lead. */
+    private Optional<StoreImage> followFirst(List<BackupFile> snapshots) throws IOException, InterruptedException {
+        for (BackupFile candidate : snapshots) {
+            Optional<SnapshotFile> snapshot = fetch(candidate);
+            if (snapshot.isPresent()) {
+                return Optional.of(
+                        follow(candidate, snapshot.get(), new Moment.Latest()).image());
+            }
+        }
+        return Optional.empty();
     }
 
     /** Begins with the series that was written last, even if a wrong clock has dated another one later. */

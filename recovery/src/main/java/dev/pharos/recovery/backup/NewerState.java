@@ -1,5 +1,6 @@
 package dev.pharos.recovery.backup;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.MapDifference;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
@@ -12,10 +13,12 @@ import dev.pharos.wire.proto.pharospb.Accounts;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -33,29 +36,37 @@ record NewerState(SortedMap<Bytes, Long> counters, Optional<Accounts> accounts) 
 
     private static final int MAX_DIGITS = 20;
 
-    /** Compares the restored point with the newest state of its backup. */
-    static NewerState between(StoreImage restored, StoreImage newest) {
-        Set<Bytes> keys = countersIn(restored);
-        keys.addAll(countersIn(newest));
-        SortedMap<Bytes, Long> counters = new TreeMap<>();
-        // A counter starts from zero after a deletion, which may be the mistake. Its higher value is then the safe one.
-        Map<Bytes, Long> beforeDeletion = new HashMap<>();
-        newest.forEachRecord((position, pair, isPut) -> {
-            if (position.revision() > restored.revision() && keys.contains(pair.key())) {
-                if (isPut) {
-                    numberIn(pair).ifPresent(number -> counters.put(pair.key(), number));
-                } else if (counters.containsKey(pair.key())) {
-                    beforeDeletion.merge(pair.key(), counters.get(pair.key()), Math::max);
-                } else {
-                    beforeDeletion.put(pair.key(), Long.MIN_VALUE);
-                }
-            }
-        });
+    /** @param history the restored point, and then images that end ever later */
+    static NewerState of(List<StoreImage> history) {
+        StoreImage restored = history.get(0);
+        Set<Bytes> keys = new HashSet<>();
+        history.forEach(image -> keys.addAll(countersIn(image)));
+        // The last value of each incarnation of a key, by its create revision.
+        Map<Bytes, NavigableMap<Long, Long>> lastValues = new HashMap<>();
         Map<Bytes, Long> old = valuesIn(restored, keys);
-        beforeDeletion.forEach((key, value) -> counters.computeIfPresent(
-                key, (same, last) -> Math.max(Math.max(last, value), old.getOrDefault(key, Long.MIN_VALUE))));
-        counters.entrySet().removeIf(counter -> counter.getValue().equals(old.get(counter.getKey())));
-        Accounts accounts = newest.accounts();
+        long seen = 0;
+        for (StoreImage image : history) {
+            long after = seen;
+            image.forEachRecord((position, pair, isPut) -> {
+                if (position.revision() > after && keys.contains(pair.key())) {
+                    NavigableMap<Long, Long> values = lastValues.computeIfAbsent(pair.key(), first -> new TreeMap<>());
+                    if (isPut) {
+                        numberIn(pair).ifPresent(number -> values.put(pair.createRevision(), number));
+                    } else if (position.revision() <= restored.revision()) {
+                        values.clear();
+                    }
+                }
+            });
+            seen = Math.max(seen, image.revision());
+        }
+        // A counter starts from zero after a deletion, which may be the mistake. Its highest value is then the safe
+        // one.
+        SortedMap<Bytes, Long> counters = new TreeMap<>();
+        lastValues.forEach((key, values) -> values.values().stream()
+                .max(Comparator.naturalOrder())
+                .filter(value -> !value.equals(old.get(key)))
+                .ifPresent(value -> counters.put(key, value)));
+        Accounts accounts = Iterables.getLast(history).accounts();
         return new NewerState(
                 counters,
                 Optional.of(accounts)
@@ -64,7 +75,7 @@ record NewerState(SortedMap<Bytes, Long> counters, Optional<Accounts> accounts) 
     }
 
     /**
-     * Finds the counters. Outside the prefix of an application's counters, a counter is a number that was written
+     * Finds the counters. Outside the prefixes of applications, a counter is a number that was written
      * together with a receipt and nothing else.
      */
     static Set<Bytes> countersIn(StoreImage image) {
@@ -76,7 +87,8 @@ record NewerState(SortedMap<Bytes, Long> counters, Optional<Accounts> accounts) 
             @Override
             public void visit(SubRevision position, EncodedKeyValue pair, boolean isPut) {
                 if (position.equals(new SubRevision(numberRevision, 1))
-                        && RecipeKeys.isReceipt(pair.key().toUtf8())) {
+                        && RecipeKeys.isReceipt(pair.key().toUtf8())
+                        && !RecipeKeys.hasOwner(numberKey.toUtf8())) {
                     counters.add(numberKey);
                 }
                 numberRevision = 0;

@@ -85,13 +85,13 @@ public final class RestorePlan {
         if (options.moment() instanceof Moment.Latest) {
             return ofNewest(image, options.leaseWait());
         }
-        // A damaged file may separate the newest readable snapshot from the restored point.
-        StoreImage newest = BackupReader.readNewest(source, work, progress)
-                .filter(found -> found.revision() >= image.revision())
-                .orElse(image);
+        List<StoreImage> history = new ArrayList<>(List.of(image));
+        BackupReader.readAfter(source, image.revision(), work, progress, warnings).stream()
+                .filter(later -> later.revision() >= image.revision())
+                .forEach(history::add);
         RestorePlan plan = new RestorePlan(image);
-        plan.choose(NewerState.between(image, newest), options);
-        return plan.finish(List.of(image, newest), options.leaseWait());
+        plan.choose(NewerState.of(history), options);
+        return plan.finish(history, options.leaseWait());
     }
 
     private void choose(NewerState newer, Options options) {

@@ -71,7 +71,7 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
         if (revision >= present) {
             return OptionalLong.empty();
         }
-        TrafficFilter filter = new TrafficFilter(events, traffic);
+        TrafficFilter filter = new TrafficFilter(range, events, traffic);
         OptionalLong compacted = watch(revision, filter);
         filter.endRevision();
         // A watch may start at the compact revision, but the events of that revision have lost their previous values.
@@ -132,19 +132,35 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
 
     /** Returns which keys some revisions changed, and which of them were written again. Empty if that is compacted. */
     public Optional<UndoPlan.Change> changeOf(Revisions revisions) throws InterruptedException {
+        return collect(revisions, false);
+    }
+
+    /** Like {@link #changeOf}, for {@code --overwrite}, which also accepts one revision that looks like recipe traffic. */
+    public Optional<UndoPlan.Change> forcedChangeOf(Revisions revisions) throws InterruptedException {
+        return collect(revisions, revisions.first() == revisions.last());
+    }
+
+    private Optional<UndoPlan.Change> collect(Revisions revisions, boolean acceptsTraffic) throws InterruptedException {
         ChangeCollector change = new ChangeCollector(revisions);
         if (read(revisions.first() - 1, change::add, change::addTraffic).isPresent()) {
             return Optional.empty();
         }
-        if (change.changed.isEmpty()) {
-            throw ExitException.error("revision " + revisions
-                    + (change.hasTraffic
-                            ? " is ordinary traffic of locks, queues, counters or registrations, which is never reverted"
-                            : " changed no key with this prefix")
-                    + "; to list the changes, omit --revision");
+        if (!change.changed.isEmpty()) {
+            return Optional.of(new UndoPlan.Change(
+                    change.changed::contains, change.writtenLater::contains, change.deleted, change.deleted, false));
+        }
+        if (change.traffic.isEmpty()) {
+            throw ExitException.error(
+                    "revision " + revisions + " changed no key with this prefix; to list the changes, omit --revision");
+        }
+        if (!acceptsTraffic) {
+            throw ExitException.error(
+                    "revision " + revisions + " looks like ordinary traffic of locks, queues, counters or"
+                            + " registrations; to list the changes, omit --revision. If one such revision is the mistake, specify"
+                            + " only that one, and add --overwrite");
         }
         return Optional.of(new UndoPlan.Change(
-                change.changed::contains, change.writtenLater::contains, change.deleted, change.deleted));
+                change.traffic::contains, change.writtenLater::contains, Set.of(), change.traffic, false));
     }
 
     /** Collects the keys of some revisions, and what happened to them later. */
@@ -152,7 +168,7 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
         final Set<ByteString> changed = new HashSet<>();
         final Set<ByteString> writtenLater = new HashSet<>();
         final Set<ByteString> deleted = new HashSet<>();
-        boolean hasTraffic;
+        final Set<ByteString> traffic = new HashSet<>();
 
         private final Set<ByteString> writtenBetween = new HashSet<>();
         private final Revisions revisions;
@@ -180,13 +196,15 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
         }
 
         void addTraffic(Event event) {
-            hasTraffic |= revisions.contains(event.getKv().getModRevision());
             addOther(event);
+            if (revisions.contains(event.getKv().getModRevision())) {
+                traffic.add(event.getKv().getKey());
+            }
         }
 
         private void addOther(Event event) {
             KeyValue pair = event.getKv();
-            if (changed.contains(pair.getKey())) {
+            if (changed.contains(pair.getKey()) || traffic.contains(pair.getKey())) {
                 writtenLater.add(pair.getKey());
             }
             if (pair.getModRevision() < revisions.last() && !UndoPlan.isSame(event.getPrevKv(), pair)) {
@@ -200,10 +218,13 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
         private final Consumer<Event> others;
         private final Consumer<Event> traffic;
         private final List<Event> deletedContent = new ArrayList<>();
-        private LossDetector detector = new LossDetector();
+        private final KeyRange range;
+        private LossDetector detector;
         private long revision;
 
-        TrafficFilter(Consumer<Event> others, Consumer<Event> traffic) {
+        TrafficFilter(KeyRange range, Consumer<Event> others, Consumer<Event> traffic) {
+            this.range = range;
+            this.detector = UndoPlan.lossDetectorFor(range);
             this.others = others;
             this.traffic = traffic;
         }
@@ -229,7 +250,7 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
         void endRevision() {
             deletedContent.forEach(detector.isLoss() ? others : traffic);
             deletedContent.clear();
-            detector = new LossDetector();
+            detector = UndoPlan.lossDetectorFor(range);
         }
     }
 

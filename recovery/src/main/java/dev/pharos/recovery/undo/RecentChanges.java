@@ -291,9 +291,14 @@ public final class RecentChanges {
         return lastLoss;
     }
 
-    /** Returns whether the first of the listed changes stands out from the constant writes of applications. */
+    /** Returns whether the first of the listed changes is neither routine, nor an undo, nor already undone. */
     public boolean hasLikelyMistake() {
-        return revisionCount > 0 && !isRoutine(listed().get(0));
+        return revisionCount > 0 && noteOn(listed().get(0)).isEmpty();
+    }
+
+    /** Returns whether some revisions are an undo, or have been undone, as far as that can be recognized. */
+    public boolean isUndo(Revisions revisions) {
+        return notes.keySet().stream().anyMatch(change -> change.revisions.contains(revisions.first()));
     }
 
     /** Returns the revision at which the list begins, if earlier changes are missing because of a compaction. */

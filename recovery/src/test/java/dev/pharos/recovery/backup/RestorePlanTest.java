@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.recipes.atomic.DistributedAtomicLong;
+import dev.pharos.recipes.atomic.DistributedAtomicValue;
 import dev.pharos.recipes.lock.DistributedLock;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recovery.backup.RestorePlan.Choice;
@@ -94,7 +95,10 @@ final class RestorePlanTest {
         site.client.kv().delete(Delete.prefix("apps/orders/counters/"));
         busy.increment();
         quiet.increment();
+        DistributedAtomicValue.ofString(site.client, "apps/orders/data/rate").initialize("100");
         site.backUp();
+        site.client.kv().compact(site.put("a", "later"));
+        site.backUp(site.client, new ContinuousBackup.Schedule(Duration.ofHours(6), true, Duration.ofDays(7)));
 
         assertThat(plan(good, KEEP, UNDECIDED).kept().counters())
                 .containsExactly(Map.entry(Bytes.fromUtf8("apps/orders/counters/busy"), 685L));

@@ -16,6 +16,7 @@ import dev.pharos.kvstore.backup.UndoPlan;
 import dev.pharos.kvstore.backup.UndoPlan.Action;
 import dev.pharos.recipes.atomic.DistributedAtomicLong;
 import dev.pharos.recipes.lock.DistributedLock;
+import dev.pharos.recipes.queue.QueueOptions;
 import dev.pharos.recipes.queue.WorkQueue;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.topic.Topic;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -273,15 +275,22 @@ final class UndoTest {
             DistributedAtomicLong counter = DistributedAtomicLong.of(client, prefix + "counters/sent");
             counter.add(7);
             queue.add("invoice");
+            Topic.of(client, prefix + "topics/sent").publish("receipt");
             long mistake = kv.delete(Delete.prefix(prefix)).revision();
 
             assertThat(changesOf(prefix).lastLoss()).hasValue(mistake);
             revert(prefix, changesOf(prefix).likelyMistake());
+            assertThat(stored(prefix + "topics/sent/m/")).isEmpty();
             assertThat(counter.increment()).isEqualTo(8);
             queue.poll(TIMEOUT).orElseThrow().ack();
 
-            assertThat(revert(prefix, Revisions.of(mistake, mistake)).conflicts())
-                    .hasSize(2);
+            KeyHistory history = historyOf(prefix);
+            write(
+                    history,
+                    mistake - 1,
+                    history.forcedChangeOf(Revisions.of(mistake, mistake))
+                            .orElseThrow()
+                            .ignoringLaterWrites());
             assertThat(queue.sizes().waiting()).isZero();
             assertThat(counter.get()).isEqualTo(8);
         }
@@ -299,5 +308,55 @@ final class UndoTest {
         for (String text : List.of("0", "yesterday", "25:00", "99999999999999999999")) {
             assertThatThrownBy(() -> Moment.parse("to", text, clock)).hasMessageContaining("must be a revision");
         }
+    }
+
+    @Test
+    void a_counter_that_was_overwritten_or_has_started_again_is_raised_on_request() throws Exception {
+        String key = "apps/raise/counters/tickets";
+        DistributedAtomicLong counter = DistributedAtomicLong.of(client, key);
+        counter.add(685);
+        for (LongSupplier mistake : List.<LongSupplier>of(
+                () -> kv.put(key, "0").revision(), () -> kv.delete(key).revision())) {
+            long revision = mistake.getAsLong();
+            counter.increment();
+
+            KeyHistory history = historyOf("apps/raise/");
+            write(
+                    history,
+                    revision - 1,
+                    history.forcedChangeOf(Revisions.of(revision, revision))
+                            .orElseThrow()
+                            .ignoringLaterWrites());
+
+            assertThat(counter.get()).isEqualTo(685);
+        }
+    }
+
+    @Test
+    void a_reset_outside_an_application_leaves_a_busy_counter_alone() throws Exception {
+        long good = kv.put("plain/data/rate", "1").revision();
+        try (Session session = Session.open(client, TIMEOUT)) {
+            work(session, "plain/");
+        }
+        kv.put("plain/data/rate", "100");
+
+        write(historyOf("plain/"), good, UndoPlan.Change.everything(Set.of()));
+
+        assertThat(stored("plain/")).containsEntry("plain/data/rate", "1").containsEntry("plain/counters/sent", "30");
+    }
+
+    @Test
+    void neither_a_discarded_dead_letter_nor_a_part_of_a_queue_looks_like_a_loss() throws Exception {
+        try (Session session = Session.open(client, TIMEOUT)) {
+            WorkQueue queue = WorkQueue.of(
+                    session, "apps/parts/queues/mail", QueueOptions.defaults().withMaxAttempts(1));
+            Stream.of("good", "poison").forEach(queue::add);
+            queue.poll(TIMEOUT).orElseThrow().ack();
+            queue.poll(TIMEOUT).orElseThrow().fail("cannot parse");
+            queue.deadLetters().discard(queue.deadLetters().list(1).get(0));
+        }
+
+        assertThat(changesOf("apps/parts/").revisionCount()).isZero();
+        assertThat(changesOf("apps/parts/queues/mail/i/").revisionCount()).isZero();
     }
 }

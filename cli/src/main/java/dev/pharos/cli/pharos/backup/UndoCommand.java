@@ -1,8 +1,10 @@
 package dev.pharos.cli.pharos.backup;
 
+import com.google.common.collect.Iterables;
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.CommonFlags;
@@ -13,6 +15,7 @@ import dev.pharos.cli.pharos.services.ConsolePages;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.formats.internal.RecipeKeys;
 import dev.pharos.kvstore.backup.UndoPlan;
 import dev.pharos.kvstore.backup.UndoPlan.Action;
 import dev.pharos.kvstore.backup.UndoPlan.Step;
@@ -51,6 +54,7 @@ import java.util.stream.Stream;
  */
 public final class UndoCommand {
     private static final int SHOWN_CHARS = 30;
+    private static final int SHOWN_KEYS = 5;
     private static final Set<String> SECRET_FLAGS = Set.of("password", "auth-jwt-token");
 
     private static final CommandSyntax SYNTAX = new CommandSyntax(
@@ -146,7 +150,7 @@ public final class UndoCommand {
         }
         String advice = recent.hasLikelyMistake()
                 ? "The likely mistake is listed first. To revert it, run: " + revertCommand(recent)
-                : "No change stands out, because these keys are written all the time. To revert one, add --revision.";
+                : "No change stands out as a mistake. To revert one of them, add --revision.";
         cluster.print(() -> recent.text() + advice + "\n", recent::json);
         if (isTrue(Confirmation.YES.name())) {
             throw failure("nothing was changed, because --yes requires --revision or --to. " + advice);
@@ -159,7 +163,8 @@ public final class UndoCommand {
         }
         requirePast(revisions.last());
         State before = readForRevert(revisions.first() - 1);
-        Optional<UndoPlan.Change> recorded = history.changeOf(revisions);
+        Optional<UndoPlan.Change> recorded =
+                isTrue("overwrite") ? history.forcedChangeOf(revisions) : history.changeOf(revisions);
         UndoPlan.Change change = recorded.isPresent() ? recorded.get() : changeInBackup(before, revisions);
         UndoPlan plan = new UndoPlan(before.pairs(), now, isTrue("overwrite") ? change.ignoringLaterWrites() : change);
         apply(plan, preview(plan, before), "--revision " + revisions);
@@ -181,12 +186,16 @@ public final class UndoCommand {
             throw ExitException.badArguments("the cluster has compacted these revisions; revert one range at a time");
         }
         State after = readForRevert(revisions.last());
-        if (UndoPlan.differences(before.pairs(), after.pairs()).isEmpty()) {
+        Set<ByteString> changed = UndoPlan.differences(before.pairs(), after.pairs());
+        if (changed.isEmpty()) {
             throw ExitException.error("revision " + revisions + " changed no key with this prefix");
         }
         cluster.warn("The history is compacted, so keys that were later created and deleted again appear unchanged.");
-        return UndoPlan.Change.between(
-                before.pairs(), after.pairs(), UndoPlan.differences(after.pairs(), now)::contains);
+        Set<ByteString> writtenLater = UndoPlan.differences(after.pairs(), now);
+        // Across several revisions, a finished job looks like a deleted one.
+        return revisions.first() == revisions.last()
+                ? UndoPlan.Change.ofRevision(now.range(), before.pairs(), after.pairs(), writtenLater::contains)
+                : new UndoPlan.Change(changed::contains, writtenLater::contains, Set.of(), Set.of(), false);
     }
 
     private void reset(Moment moment) throws IOException, InterruptedException {
@@ -209,7 +218,7 @@ public final class UndoCommand {
         }
         apply(plan, preview, "--to " + before.revision());
         since.lastLoss().ifPresent(loss -> {
-            throw failure("revision " + loss + " deleted items of queues, messages or counters, which --to does not"
+            throw failure("revision " + loss + " deleted keys of queues, topics or counters, which --to does not"
                     + " restore. To restore them, run: " + commandWith("--revision " + loss));
         });
     }
@@ -223,9 +232,13 @@ public final class UndoCommand {
     }
 
     /** A time is only an estimate of the mistake, so it is accepted only if an operator reviews the plan. */
-    private void warnOfOtherWork(Moment moment, long revision, RecentChanges since) {
-        String alternative =
-                since.hasLikelyMistake() ? " To revert only the likely mistake, run: " + revertCommand(since) : "";
+    private void warnOfOtherWork(Moment moment, long revision, RecentChanges since) throws InterruptedException {
+        // Without the mistake itself, which may be older than the moment, its undo looks like a mistake.
+        Moment yesterday = Moment.parse("since", "24h", Clock.systemUTC());
+        boolean isKnown = since.hasLikelyMistake()
+                && !RecentChanges.read(history, Math.min(revision, history.revisionAtOrBefore(yesterday)))
+                        .isUndo(since.likelyMistake());
+        String alternative = isKnown ? " To revert only the likely mistake, run: " + revertCommand(since) : "";
         cluster.warn("This discards every change since revision " + revision + ", including correct changes."
                 + (since.revisionCount() == 0 ? "" : "\n" + since.text().stripTrailing()));
         if (isUnattended() && moment instanceof Moment.Time) {
@@ -288,11 +301,13 @@ public final class UndoCommand {
 
     private Preview preview(UndoPlan plan, State before) {
         Preview preview = new Preview(before.revision());
-        long[] skipped = {0};
-        plan.forEach(preview::add, key -> skipped[0]++);
-        if (skipped[0] > 0) {
-            cluster.warn("Queues, topics and counters stay as they are (" + keys(skipped[0])
-                    + " differ), so that no job is repeated and no number is issued twice.");
+        List<String> skipped = new ArrayList<>();
+        plan.forEach(preview::add, key -> skipped.add(key.toStringUtf8()));
+        if (!skipped.isEmpty()) {
+            cluster.warn("These keys of queues, topics and counters stay as they are, so that no job is repeated and no"
+                    + " number is issued twice: "
+                    + TerminalText.line(String.join(", ", Iterables.limit(skipped, SHOWN_KEYS)))
+                    + (skipped.size() > SHOWN_KEYS ? " and " + (skipped.size() - SHOWN_KEYS) + " more" : ""));
         }
         if (!CommonFlags.isJsonOutput(command.arguments())) {
             cluster.print(preview::text, JsonObject::new);
@@ -330,7 +345,7 @@ public final class UndoCommand {
         List<String> reasons = new ArrayList<>(preview.failures());
         if (!writer.skipped().isEmpty()) {
             reasons.add("another client wrote " + TerminalText.line(String.join(", ", writer.skipped()))
-                    + " during the undo");
+                    + " during the undo, and those values were kept");
         }
         if (!reasons.isEmpty()) {
             throw failure(
@@ -343,12 +358,13 @@ public final class UndoCommand {
         json.addProperty("written", writer.written());
         json.add("changedMeanwhile", new Gson().toJsonTree(writer.skipped()));
         String undoCommand = commandWith("--revision " + writer.revisions());
-        if (writer.written() > 0) {
+        // Writes to the keys of recipes look like their own traffic.
+        boolean isRevertible = writer.written() > 0 && !preview.hasOnlyContent;
+        if (isRevertible) {
             json.addProperty("undoCommand", undoCommand);
         }
         cluster.print(
-                () -> summary + (writer.written() > 0 ? " To revert this undo, run: " + undoCommand : "") + "\n",
-                () -> json);
+                () -> summary + (isRevertible ? " To revert this undo, run: " + undoCommand : "") + "\n", () -> json);
     }
 
     private String revertCommand(RecentChanges recent) {
@@ -405,7 +421,10 @@ public final class UndoCommand {
             this.revision = revision;
         }
 
+        private boolean hasOnlyContent = true;
+
         void add(Step step) {
+            hasOnlyContent &= RecipeKeys.roleOf(step.key().toStringUtf8(), 0) != RecipeKeys.Role.DATA;
             if (step.action() == Action.REVERT && firstReverted.isEmpty()) {
                 firstReverted = Optional.of(step.before());
             }
@@ -440,6 +459,10 @@ public final class UndoCommand {
                 failures.add(keys(count(Action.LEASED))
                         + " with a lease can be written only by the application that holds the lease");
             }
+            if (count(Action.MESSAGE) > 0) {
+                failures.add(TerminalText.count(count(Action.MESSAGE), "message")
+                        + " of topics would be delivered to all groups again; publish the missing ones again");
+            }
             return failures;
         }
 
@@ -461,6 +484,7 @@ public final class UndoCommand {
                 case DELETE -> "delete";
                 case STAYS_DELETED -> "stays deleted: created later";
                 case CONFLICT -> "not restored: changed again";
+                case MESSAGE -> "not restored: is a message";
                 case LEASED -> "not restored: has a lease";
             };
         }

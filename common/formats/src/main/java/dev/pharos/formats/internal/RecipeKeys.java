@@ -1,8 +1,12 @@
 package dev.pharos.formats.internal;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Recognizes the keys that the recipes and service discovery write, for the tools of operators. In the prefix of an
@@ -19,11 +23,9 @@ public final class RecipeKeys {
     private static final Pattern OF_SESSION = Pattern.compile(
             "/(?:a/[0-9a-f]{16}|c/" + ITEM_ID + "|instances/[^/]++)$|\\.consumers/|(?:^|/)config\\.status/");
 
-    private static final Pattern ITEM = Pattern.compile("/i/" + ITEM_ID + "$");
-    private static final Pattern CLAIM = Pattern.compile("/c/" + ITEM_ID + "$");
-    private static final Pattern UNCLAIMED =
-            Pattern.compile("/(?:(?:d/|l/\\d{14}\\.)" + ITEM_ID + "|m/\\d{10}/[0-9a-f]{16})$");
-    private static final Pattern OTHER_CONTENT = Pattern.compile("/(?:[tr]/" + ITEM_ID + "|s/0000\\d{6})$");
+    /** The groups are the name of the queue or the topic, and the letter for the kind of key. */
+    private static final Pattern ENTRY = Pattern.compile("(?s)(.+)/(?=([icdrtlms]))(?:(?:[icdrt]/|l/\\d{14}\\.)"
+            + ITEM_ID + "|m/\\d{10}/[0-9a-f]{16}|s/0000\\d{6})");
 
     /** What a key is to the recipes. */
     public enum Role {
@@ -68,12 +70,7 @@ public final class RecipeKeys {
                                 || OF_SESSION.matcher(key).find()))) {
             return Role.BOOKKEEPING;
         }
-        return isOwned
-                        || ITEM.matcher(key).find()
-                        || UNCLAIMED.matcher(key).find()
-                        || OTHER_CONTENT.matcher(key).find()
-                ? Role.CONTENT
-                : Role.DATA;
+        return isOwned || ENTRY.matcher(key).matches() ? Role.CONTENT : Role.DATA;
     }
 
     /** Returns whether a key is one of those that each update of a counter or an atomic value also writes. */
@@ -83,6 +80,16 @@ public final class RecipeKeys {
 
     public static boolean isFence(String key) {
         return FENCE.matcher(key).find();
+    }
+
+    public static boolean isMessage(String key) {
+        Matcher entry = ENTRY.matcher(key);
+        return entry.matches() && entry.group(2).equals("m");
+    }
+
+    /** Returns whether a key is in the prefix of an application or a share, where each kind has its own place. */
+    public static boolean hasOwner(String key) {
+        return key.startsWith(ApplicationKeys.APPS) || key.startsWith(ApplicationKeys.SHARED);
     }
 
     public static boolean isOwnedCounter(String key) {
@@ -107,30 +114,40 @@ public final class RecipeKeys {
     }
 
     /**
-     * Distinguishes a revision that destroyed items, messages or counters from the recipes' own traffic. A recipe
-     * deletes an item only together with its claim, and otherwise writes some key in the same revision. Not
+     * Distinguishes a revision that destroyed items, messages or counters from the recipes' own traffic. A recipe either
+     * writes some key in the same revision, or deletes one item with its claim, or one dead letter with its reason. Not
      * thread-safe.
      */
     public static final class LossDetector {
+        private final Predicate<String> isVisible;
+
+        /** The letters of the deleted entries of queues and topics. */
+        private final Multiset<String> deleted = HashMultiset.create();
+
         private boolean hasPut;
-        private boolean deletesUnclaimed;
-        private long itemsWithoutClaim;
+        private boolean deletesCounter;
+
+        /** @param isVisible tests whether the caller sees a prefix; a part of a queue does not show what happened */
+        public LossDetector(Predicate<String> isVisible) {
+            this.isVisible = isVisible;
+        }
 
         /** Adds a change of the revision. */
         public void add(String key, boolean isDeletion) {
-            if (!isDeletion) {
-                hasPut = true;
-            } else if (ITEM.matcher(key).find()) {
-                itemsWithoutClaim++;
-            } else if (CLAIM.matcher(key).find()) {
-                itemsWithoutClaim--;
-            } else {
-                deletesUnclaimed |= UNCLAIMED.matcher(key).find() || isOwnedCounter(key);
+            Matcher entry = ENTRY.matcher(key);
+            hasPut |= !isDeletion;
+            deletesCounter |= isDeletion && isOwnedCounter(key);
+            if (isDeletion && entry.matches() && isVisible.test(entry.group(1) + "/")) {
+                deleted.add(entry.group(2));
             }
         }
 
         public boolean isLoss() {
-            return !hasPut && (deletesUnclaimed || itemsWithoutClaim > 0);
+            int payloads =
+                    Stream.of("i", "l", "d", "m").mapToInt(deleted::count).sum();
+            boolean isFinished =
+                    deleted.contains("i") ? deleted.contains("c") : deleted.contains("d") && deleted.contains("r");
+            return !hasPut && (deletesCounter || payloads > 1 || (payloads == 1 && !isFinished));
         }
     }
 }

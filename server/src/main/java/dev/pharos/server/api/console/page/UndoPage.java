@@ -89,7 +89,9 @@ final class UndoPage {
         }
         return read(request, past.at(past.revision() - 1), range)
                 .map(before -> new UndoPlan(
-                        before, now.get(), UndoPlan.Change.between(before, then.get(), writtenLater::contains)));
+                        before,
+                        now.get(),
+                        UndoPlan.Change.ofRevision(range, before, then.get(), writtenLater::contains)));
     }
 
     private static Optional<List<KeyValue>> read(PageRequest request, KeyReader keys, KeyRange range) {

@@ -537,6 +537,7 @@ export default {
   'is deleted': '将被删除',
   'stays deleted: it was created later': '保持删除：之后才创建',
   'is not restored: it was changed again': '不恢复：之后再次被修改',
+  'is not restored: it would be delivered again': '不会恢复：否则会被再次投递',
   'is not restored: it has a lease': '不恢复：带有租约',
   'The undo is too large for one transaction. Run this command instead:': '内容过多，无法在一个事务中完成。请改用此命令：',
   'There is nothing to undo.': '没有需要撤销的内容。',

@@ -70,6 +70,7 @@ async function askToUndo(prefix, revision, only) {
     STAYS_DELETED: t('stays deleted: it was created later'),
     CONFLICT: t('is not restored: it was changed again'),
     LEASED: t('is not restored: it has a lease'),
+    MESSAGE: t('is not restored: it would be delivered again'),
   };
   const writes = steps.filter(step => step.value !== undefined);
   const write = ({ action, key, value }) => (action === 'DELETE' ? { request_delete_range: { key: gatewayKey(key) } } : { request_put: { key: gatewayKey(key), value } });
