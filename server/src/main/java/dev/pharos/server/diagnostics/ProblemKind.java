@@ -11,7 +11,7 @@ public enum ProblemKind {
             "The cluster has no leader",
             "Writes fail until a majority of the voting members can reach each other. Start the members that are down."
                     + " If they are permanently lost, see “Lost quorum” in docs/operate/recovery.md.",
-            "systemctl start pharos   # on each machine whose member is down"),
+            "systemctl start pharos   # on each machine whose member is down; or: pharos cluster start"),
     QUORUM_AT_RISK(
             "The quorum is at risk: only {up} of {voters} voting members are up",
             "One more failure stops the cluster. Start any members that are down, and do not restart the others."

@@ -1,5 +1,9 @@
 package dev.pharos.server.diagnostics;
 
+import com.google.common.base.Preconditions;
+import com.google.common.hash.Hashing;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
@@ -8,7 +12,6 @@ import dev.pharos.formats.registry.InstanceOverride;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.MalformedValueException;
 import dev.pharos.formats.registry.Presence;
-import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.auth.AuthInfo;
@@ -19,7 +22,10 @@ import dev.pharos.server.diagnostics.ServiceEvent.Cause;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.pharos.wire.value.Bytes;
+import java.io.IOException;
+import java.io.StringReader;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +41,7 @@ import java.util.stream.Stream;
 public final class ServiceEventRecorder implements ChangeBatchListener {
     private static final Bytes COPIES = Bytes.fromUtf8(SiteKeys.COPIES);
     private static final Bytes PROXIES = Bytes.fromUtf8("pharos.haproxy/");
+    private static final int MAX_UNAVAILABLE = 8192;
     private static final Set<Cause> UNAVAILABLE = Set.of(Cause.DRAINED, Cause.FAILED, Cause.MAINTENANCE, Cause.CRASHED);
 
     private final ServiceJournal journal;
@@ -43,6 +50,9 @@ public final class ServiceEventRecorder implements ChangeBatchListener {
 
     /** The commands of the batch that is being applied, by their revisions. */
     private final Map<Long, Origin> origins = new HashMap<>();
+
+    /** The last event of each instance that cannot take calls, by a fingerprint of its name, oldest first. */
+    private final Map<Long, Cause> unavailable = new LinkedHashMap<>();
 
     private long stagedRevision;
 
@@ -65,6 +75,7 @@ public final class ServiceEventRecorder implements ChangeBatchListener {
                 .distinct()
                 .collect(Collectors.toUnmodifiableMap(registry -> Bytes.fromUtf8(registry.rootPrefix()), same -> same));
         this.listener = listener;
+        journal.between(0, revision).stream().sorted(ServiceEvent.ORDER).forEach(this::remember);
         restored(revision);
     }
 
@@ -186,7 +197,7 @@ public final class ServiceEventRecorder implements ChangeBatchListener {
                 }
                 case SETTINGS -> {}
             }
-        } catch (MalformedValueException malformed) {
+        } catch (MalformedValueException | IllegalArgumentException malformed) {
             // Consumers ignore such a value too, and the page of the service shows it.
         }
     }
@@ -196,50 +207,98 @@ public final class ServiceEventRecorder implements ChangeBatchListener {
     }
 
     private void recordInstance(Change change) {
-        ServiceInstance instance = DiscoveryJsonCodec.decodeInstance(
-                change.key().service(), change.key().id(), valueOf(change));
-        Cause before = Cause.RECOVERED;
+        InstanceSummary instance = InstanceSummary.read(valueOf(change));
         if (change.event().isCreate()) {
-            add(change, Cause.REGISTERED, describe(instance));
-        } else {
-            before = stateBefore(change);
+            add(
+                    change,
+                    Cause.REGISTERED,
+                    "on " + instance.host + (instance.version.isEmpty() ? "" : ", version " + instance.version));
         }
-        Cause state = stateOf(instance);
-        if (state != before) {
-            String health = instance.attributes().metadata().getOrDefault(InstanceAttributes.HEALTH, "");
-            add(change, state, state == Cause.FAILED ? health : "");
+        Cause state = instance.state();
+        if (state != stateBefore(change)) {
+            add(change, state, state == Cause.FAILED ? instance.health : "");
         }
     }
 
-    /** Returns the event that leads to the state of an instance. */
-    private static Cause stateOf(ServiceInstance instance) {
-        if (Presence.of(instance) == Presence.CRASHED) {
-            return Cause.CRASHED;
-        }
-        return switch (instance.status()) {
-            case UP, DEGRADED, WARMING -> Cause.RECOVERED;
-            case FAILING -> Cause.FAILED;
-            case DRAINING -> Cause.DRAINED;
-            case MAINTENANCE -> Cause.MAINTENANCE;
-        };
-    }
-
-    /** Uses the journal, because the previous value may be on disk or compacted. */
+    /** Does not read the previous value, which may be on disk or compacted. */
     private Cause stateBefore(Change change) {
-        String id = ServiceEvent.idOf(change.key().id());
-        return journal.last(
+        return unavailable.getOrDefault(
+                fingerprintOf(
                         change.registry().root(),
                         change.key().service(),
-                        change.event().revision() - 1,
-                        event -> event.cause().isOfRecord() && event.id().equals(id))
-                .map(ServiceEvent::cause)
-                .filter(UNAVAILABLE::contains)
-                .orElse(Cause.RECOVERED);
+                        change.key().id()),
+                Cause.RECOVERED);
     }
 
-    private static String describe(ServiceInstance instance) {
-        String version = instance.attributes().version();
-        return "on " + instance.host() + (version.isEmpty() ? "" : ", version " + version);
+    private void remember(ServiceEvent event) {
+        long instance = fingerprintOf(event.registry(), event.service(), event.id());
+        if (UNAVAILABLE.contains(event.cause())) {
+            unavailable.put(instance, event.cause());
+            if (unavailable.size() > MAX_UNAVAILABLE) {
+                unavailable.remove(unavailable.keySet().iterator().next());
+            }
+        } else if (event.cause().isOfRecord()) {
+            unavailable.remove(instance);
+        }
+    }
+
+    private static long fingerprintOf(String registry, String service, String id) {
+        return Hashing.farmHashFingerprint64()
+                .hashUnencodedChars(registry + "/" + service + "/" + ServiceEvent.idOf(id))
+                .asLong();
+    }
+
+    /** The few fields of an instance's record that events need. A tenant can make decoding all of them expensive. */
+    private static final class InstanceSummary {
+        private static final int MAX_BYTES = 64 * 1024;
+
+        String host = "";
+        String version = "";
+        String status = "up";
+        String presence = "";
+        String health = "";
+
+        /** @throws IllegalArgumentException if the value is not a JSON object with a host */
+        static InstanceSummary read(Bytes value) {
+            InstanceSummary summary = new InstanceSummary();
+            try (JsonReader json = new JsonReader(new StringReader(value.length() > MAX_BYTES ? "" : value.toUtf8()))) {
+                json.setStrictness(Strictness.LENIENT);
+                summary.readObject(json, "");
+            } catch (IOException | IllegalStateException malformed) {
+                throw new IllegalArgumentException(malformed);
+            }
+            Preconditions.checkArgument(!summary.host.isEmpty());
+            return summary;
+        }
+
+        private void readObject(JsonReader json, String path) throws IOException {
+            json.beginObject();
+            while (json.hasNext()) {
+                switch (path + json.nextName()) {
+                    case "host" -> host = json.nextString();
+                    case "version" -> version = json.nextString();
+                    case "status" -> status = json.nextString();
+                    case "metadata" -> readObject(json, "metadata/");
+                    case "metadata/" + Presence.KEY -> presence = json.nextString();
+                    case "metadata/" + InstanceAttributes.HEALTH -> health = json.nextString();
+                    default -> json.skipValue();
+                }
+            }
+            json.endObject();
+        }
+
+        /** Returns the event that leads to this state. */
+        Cause state() {
+            if (presence.equalsIgnoreCase(Presence.CRASHED.name())) {
+                return Cause.CRASHED;
+            }
+            return switch (InstanceStatus.parse(status)) {
+                case UP, DEGRADED, WARMING -> Cause.RECOVERED;
+                case FAILING -> Cause.FAILED;
+                case DRAINING -> Cause.DRAINED;
+                case MAINTENANCE -> Cause.MAINTENANCE;
+            };
+        }
     }
 
     private static String describe(InstanceOverride override) {
@@ -264,6 +323,7 @@ public final class ServiceEventRecorder implements ChangeBatchListener {
                     cause == Cause.CRASHED ? "" : change.origin().user(),
                     detail);
             journal.add(event);
+            remember(event);
             listener.accept(event);
         }
     }

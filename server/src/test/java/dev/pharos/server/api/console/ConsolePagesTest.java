@@ -261,6 +261,10 @@ class ConsolePagesTest {
         assertThat(holders("oo")).containsExactly("pool [true, false]");
         assertThat(holders("a")).containsExactly("data [true, false]");
         assertThat(holders("write")).isEmpty();
+        client.put("data/102.2", "pid 1", 0x102);
+        assertThat(holders("data")).containsExactly("data [true, false, false]");
+        client.put("apps/a/topics/prices/w/billing/102.3", "", 0x102);
+        assertThat(holders("billing")).isEmpty();
         assertThat(holders("nest")).containsExactly("nest [false]", "nest/inner [true]");
     }
 

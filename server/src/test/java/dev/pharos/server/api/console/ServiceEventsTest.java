@@ -73,6 +73,19 @@ final class ServiceEventsTest {
     }
 
     @Test
+    void a_large_deployment_is_not_mistaken_for_removals() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(folder)) {
+            ConsoleClient client = ConsoleClient.at(cluster.clientUrl());
+            client.call("lease/grant", "{'ID':1,'TTL':600}");
+            IntStream.range(0, 120).forEach(id -> put(client, "a" + id, ",status:draining", 1));
+
+            client.call("lease/revoke", "{'ID':1}");
+
+            Await.until(() -> Collections.frequency(causes(client), "left") == 120);
+        }
+    }
+
+    @Test
     void a_mass_expiry_writes_nothing_but_its_deletions() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(folder)) {
             ConsoleClient client = ConsoleClient.at(cluster.clientUrl());

@@ -224,7 +224,10 @@ final class CoordinationPage {
         Set<String> names = new TreeSet<>();
         for (String prefix : contenders.keySet()) {
             Matcher subscribers = TOPIC_SUBSCRIBERS.matcher(prefix);
-            boolean isWorkers = prefix.endsWith("/w") && queues.contains(parentOf(prefix));
+            boolean isWorkers = (prefix.endsWith("/w") && queues.contains(parentOf(prefix)))
+                    || OwnedName.parse(prefix)
+                            .filter(owned -> owned.kind().matches("queues|topics"))
+                            .isPresent();
             if (!isWorkers && !(subscribers.matches() && topics.contains(subscribers.group(1)))) {
                 names.add(isPartOfLargerRecipe(prefix) ? parentOf(prefix) : prefix);
             }
@@ -251,7 +254,24 @@ final class CoordinationPage {
         };
     }
 
+    /** A plain lock of the same name excludes readers and writers, so its contenders count as writers. */
+    private JsonBuilder describeReadWriteLock(String name) {
+        List<Contender> queue = inOrder(name, name + "/read");
+        Set<String> writers = Sets.union(namesIn(name + "/write"), namesIn(name));
+        long readers =
+                queue.stream().takeWhile(each -> !writers.contains(each.name())).count();
+        return describe(
+                "read-write-lock",
+                queue,
+                index -> index < Math.max(1, readers),
+                writers,
+                holder -> under(writers.contains(holder.name()) ? name : name + "/write"));
+    }
+
     private JsonBuilder describeLock(String name) {
+        if (contenders.containsKey(name + "/read") && isPartOfLargerRecipe(name + "/read")) {
+            return describeReadWriteLock(name);
+        }
         if (contenders.containsKey(name)) {
             List<Contender> queue = inOrder(name);
             boolean isLock = OwnedName.parse(name)
@@ -269,19 +289,6 @@ final class CoordinationPage {
                             Set.of(),
                             holder -> under(name))
                     .with("blockedBy", blocker.map(request::show));
-        }
-        if (contenders.containsKey(name + "/read")) {
-            List<Contender> queue = inOrder(name + "/read");
-            Set<String> writers = namesIn(name + "/write");
-            long readers = queue.stream()
-                    .takeWhile(each -> !writers.contains(each.name()))
-                    .count();
-            return describe(
-                    "read-write-lock",
-                    queue,
-                    index -> index < Math.max(1, readers),
-                    writers,
-                    holder -> under(name + (writers.contains(holder.name()) ? "/read" : "/write")));
         }
         if (contenders.containsKey(name + "/waiters")) {
             return describe("barrier", inOrder(name + "/waiters"), index -> false, Set.of(), holder -> under(name));
@@ -304,8 +311,9 @@ final class CoordinationPage {
         return KeyRange.prefix(Bytes.fromUtf8(name + "/"));
     }
 
-    private List<Contender> inOrder(String prefix) {
-        return contendersIn(prefix).stream()
+    private List<Contender> inOrder(String... prefixes) {
+        return Stream.of(prefixes)
+                .flatMap(prefix -> contendersIn(prefix).stream())
                 .sorted(Comparator.comparingLong(Contender::createRevision))
                 .toList();
     }
