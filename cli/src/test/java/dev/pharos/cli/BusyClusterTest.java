@@ -185,6 +185,7 @@ final class BusyClusterTest {
                 assertThat(result.out()).contains("shop").doesNotContain("billing");
                 assertThat(result.err()).contains("may be missing");
             });
+            assertThat(runAs("shop", "services list").out()).contains("stock").doesNotContain("orders");
             assertThat(runAs("orders", "services callers stock").err()).contains("permission denied");
 
             kv.delete("discovery.consumers/stock/billing/frozen");
@@ -231,7 +232,7 @@ final class BusyClusterTest {
 
         assertThat(cluster.run("doctor").out())
                 .contains("mail has lost its last instance", "pharos services retire SERVICE");
-        assertThat(runAs("mail", "services retire mail").err()).contains("permission denied");
+        assertThat(runAs("mail", "services retire mail").err()).contains("only an operator");
         cluster.succeed("services retire mail");
         assertThat(cluster.run("doctor").out()).doesNotContain("mail has lost");
     }

@@ -81,12 +81,17 @@ final class DoctorCommandTest {
     @Tag("long")
     void it_logs_in_without_a_leader_even_if_the_console_is_off() throws Exception {
         try (OperatedCluster site = new OperatedCluster(folder, 3, "--enable-console=false").withUsers()) {
+            Map<String, String> application = Map.of(
+                    "PHAROS_CREDENTIALS", site.addApplication("orders", "").toString());
             site.member(1).stop();
             site.member(2).stop();
 
             Await.until(() -> site.run("doctor --command-timeout 1s")
                     .out()
                     .matches("(?s)CRITICAL  The cluster has no leader.*Member m0 is unreachable.*Checked: members.*"));
+            assertThat(ServicesCommandsTest.pharos(application, "doctor", "--command-timeout=1s")
+                            .out())
+                    .contains("Member m0 is unreachable");
             assertThat(site.run("doctor --command-timeout 1s --user root:wrong").err())
                     .contains("password");
         }

@@ -34,14 +34,25 @@ record Rollback(ConfigStore store, ConfigState state) {
                             + candidates.get(0).origin().message() + ")"
                     : "a direct write to " + String.join(", ", direct);
             throw rejection("the newest change is not a push, but " + newest + ". Choose a version from pharos config"
-                    + " history. To revert the last push, run: "
-                    + command(Long.toString(push.get().number())));
+                    + " history, and specify it with --to"
+                    + adviceToRevert(push.get().number()));
         }
         if (!state.layout().isShared()) {
             ConfigStore.unlessDenied(() -> store.read(store.keys.shared()))
                     .ifPresent(shared -> requireNoNewerChange(shared, push.get()));
         }
         return push.get().number();
+    }
+
+    /** Says nothing if the push has been reverted already, or cannot be reverted alone. */
+    private String adviceToRevert(long push) {
+        try {
+            return without(push).equals(state.files())
+                    ? ""
+                    : ". To revert the last push, run: " + command(Long.toString(push));
+        } catch (ExitException rejected) {
+            return "";
+        }
     }
 
     /** The application also reads the shared files, so a newer change of those may be the faulty change. */

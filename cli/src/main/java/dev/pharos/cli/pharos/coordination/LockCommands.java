@@ -66,7 +66,8 @@ public final class LockCommands {
             }
             cluster.print(
                     () -> objects(page, GROUP).isEmpty()
-                            ? "No lock that this user may read is held or awaited.\n"
+                            ? "No lock" + RecipeFinder.matching(filter)
+                                    + " that this user may read is held or awaited.\n"
                             : table.toString(),
                     () -> ConsolePages.toOutput(page.get(GROUP)));
         }
@@ -135,7 +136,12 @@ public final class LockCommands {
     }
 
     private static String heldSince(JsonObject holder) {
-        return holder.has("acquiredBefore") ? "before " + time(holder, "acquiredBefore") : time(holder, "acquired");
+        if (!holder.has("acquiredBefore")) {
+            return time(holder, "acquired");
+        }
+        return holder.has("requested")
+                ? time(holder, "requested") + " or a later handover"
+                : "before " + time(holder, "acquiredBefore");
     }
 
     private static String processOf(JsonObject contender) {

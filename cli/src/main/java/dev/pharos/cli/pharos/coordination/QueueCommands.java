@@ -67,7 +67,8 @@ public final class QueueCommands {
                     .collect(Collectors.joining("\n"));
             cluster.print(
                     () -> tables.isEmpty()
-                            ? "No queue or topic that this user may read has items or workers.\n"
+                            ? "No queue or topic" + RecipeFinder.matching(filter)
+                                    + " that this user may read has items or workers.\n"
                             : tables,
                     () -> ConsolePages.toOutput(page));
         }

@@ -59,6 +59,10 @@ record RecipeFinder(ServicesContext cluster, String group) {
                         absent + " " + name + ", or this user may not read it; see: pharos " + group + " list"));
     }
 
+    static String matching(String filter) {
+        return filter.isEmpty() ? "" : " with \"" + filter + "\" in its name";
+    }
+
     static String nameOf(JsonObject recipe) {
         return recipe.get("name").getAsString();
     }

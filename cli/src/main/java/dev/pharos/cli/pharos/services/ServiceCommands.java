@@ -5,11 +5,13 @@ import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.services.RegistryReader.ConsumerSummary;
 import dev.pharos.cli.pharos.services.RegistryReader.ServiceRecord;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.formats.registry.FailoverPolicy;
 import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.AlignedColumns;
 import dev.pharos.runtime.text.ByteText;
+import dev.pharos.wire.error.EtcdError;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -53,11 +55,11 @@ public final class ServiceCommands {
     }
 
     /** {@code list}: prints all services, or the instances of one. */
-    private static void list(RunningCommand command) {
+    private static void list(RunningCommand command) throws InterruptedException {
         List<String> positional = ServicesContext.positional(command, 0, 1);
         try (ServicesContext context = ServicesContext.openSite(command)) {
             if (positional.isEmpty()) {
-                Collection<ServiceRecord> all = context.registry().services().values();
+                Collection<ServiceRecord> all = readable(context);
                 context.print(() -> table(all), () -> RegistryJson.list(all, RegistryJson::of));
             } else {
                 ServiceRecord service = context.service(positional.get(0));
@@ -68,6 +70,28 @@ public final class ServiceCommands {
                 if (summary.preservingCount() > 0) {
                     context.warn(service.name() + ": " + summary.text());
                 }
+            }
+        }
+    }
+
+    /** An application may read only some services, whose names only a member can tell. */
+    private static Collection<ServiceRecord> readable(ServicesContext context) throws InterruptedException {
+        try {
+            return context.registry().services().values();
+        } catch (CallFailedException denied) {
+            if (!denied.is(EtcdError.PERMISSION_DENIED)) {
+                throw denied;
+            }
+            try {
+                JsonObject page = new ConsolePages(context)
+                        .get("services", Map.of("folder", context.keys().root()));
+                context.warn("Only the services that this user may read are listed.");
+                return ConsolePages.objects(page, "services").stream()
+                        .flatMap(service ->
+                                context.registry().service(service.get("name").getAsString()).stream())
+                        .toList();
+            } catch (ExitException noMember) {
+                throw denied;
             }
         }
     }

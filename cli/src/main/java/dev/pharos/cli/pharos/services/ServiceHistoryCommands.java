@@ -99,7 +99,11 @@ final class ServiceHistoryCommands {
                                 ? ", and all these callers know it.\n"
                                 : ", but is still called.\n"))
                 .collect(Collectors.joining());
-        return drains + (slow.isEmpty() ? "" : "The drain waits for " + slow + ".\n");
+        return drains
+                + (slow.isEmpty()
+                        ? ""
+                        : "The drain waits for " + slow
+                                + ".\nSuch a process is frozen, overloaded or cut off. Stop it to end the wait.\n");
     }
 
     private static String describeSlow(JsonObject caller) {
@@ -166,6 +170,9 @@ final class ServiceHistoryCommands {
                 throw failure(service + " has "
                         + TerminalText.count(objects(page, "instances").size(), "instance")
                         + ", so it cannot be retired; stop them first");
+            }
+            if (!page.has("retirementKey")) {
+                throw failure("only an operator can retire a service, because that silences its alert");
             }
             String key = context.keys().retirementKey(service);
             context.client().kv().put(key, "");

@@ -13,6 +13,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.Credentials;
 import dev.pharos.client.TlsOptions;
+import dev.pharos.client.internal.CredentialsFile;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.admin.DiscoveryAdmin;
@@ -191,7 +192,7 @@ public final class ServicesContext implements AutoCloseable {
     }
 
     private Optional<String> authorization() throws IOException {
-        Credentials credentials = flags.credentials().orElse(null);
+        Credentials credentials = flags.credentials().or(this::loginOfFile).orElse(null);
         if (credentials instanceof Credentials.UserPassword login) {
             return Optional.of(basic(login.user(), login.password()));
         } else if (credentials instanceof Credentials.PasswordFile login) {
@@ -200,6 +201,14 @@ public final class ServicesContext implements AutoCloseable {
             return Optional.of(firstLineOf(token.file()));
         }
         return credentials instanceof Credentials.Token token ? Optional.of(token.token()) : Optional.empty();
+    }
+
+    private Optional<Credentials> loginOfFile() {
+        return flags.value("credentials")
+                .map(path -> CredentialsFile.read(Path.of(path)))
+                .flatMap(file -> file.value("password")
+                        .flatMap(password ->
+                                file.value("user").map(user -> new Credentials.UserPassword(user, password))));
     }
 
     private static String firstLineOf(Path file) throws IOException {
