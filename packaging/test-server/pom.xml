@@ -81,6 +81,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeArtifactIds>rocksdbjni</excludeArtifactIds>
               <outputDirectory>${libraries}</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
               <outputFile>${libraries}/classpath</outputFile>
@@ -89,16 +90,20 @@
               <pathSeparator>:</pathSeparator>
             </configuration>
           </execution>
+          <!-- RocksDB's jar has native libraries for 15 platforms. A test unpacks only its own. -->
+          <execution>
+            <id>rocksdb</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>rocksdbjni</includeArtifactIds>
+              <includes>org/**,*-linux64*,*-linux-aarch64*,*-osx-*,*-win64*</includes>
+              <outputDirectory>${libraries}/rocksdb</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <!-- Nearly all content is compressed already. -->
-            <compress>false</compress>
-          </archive>
-        </configuration>
       </plugin>
       <!-- These tests need the server's jars, so they run after the packaging. -->
       <plugin>

@@ -30,6 +30,7 @@ import dev.pharos.spring.internal.connection.PharosProperties;
 import dev.pharos.spring.internal.registration.PharosServiceRegistry;
 import dev.pharos.spring.messaging.ListenerContainer;
 import dev.pharos.spring.messaging.PharosMessaging;
+import dev.pharos.test.LocalCluster;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -46,6 +47,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.bootstrap.BootstrapContext;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -209,6 +211,18 @@ public final class PharosAutoConfiguration {
         InstanceHealth health = new InstanceHealth(context);
         return new ConfigRefresher(
                 context, Optional.ofNullable(config.getIfAvailable()), health::instance, health::healthProblem);
+    }
+
+    /** Lets a test stop and start the embedded server. The factory closes the cluster, after its clients. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LocalCluster.class)
+    @ConditionalOnProperty("pharos.embedded.enabled")
+    static class EmbeddedClusterConfiguration {
+        @Bean(destroyMethod = "")
+        @Lazy
+        LocalCluster pharosLocalCluster(ClientFactory factory, PharosProperties properties) {
+            return factory.embeddedServer(properties.embedded()).cluster();
+        }
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -1,17 +1,7 @@
 package dev.pharos.test;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param target null for the static methods of the type
  */
 record Isolated(Class<?> type, @Nullable Object target) {
-    private static final String LIBRARIES = "/META-INF/pharos-server/";
-
     /** One loader serves all clusters, so that the classes and the native libraries are loaded once. */
     private static @Nullable ClassLoader loader;
 
@@ -45,32 +33,10 @@ record Isolated(Class<?> type, @Nullable Object target) {
 
     private static synchronized ClassLoader loader() {
         if (loader == null) {
-            try (InputStream index = Isolated.class.getResourceAsStream(LIBRARIES + "classpath")) {
-                // Before this module is packaged, its dependency on the server provides the classes.
-                loader = index == null
-                        ? Isolated.class.getClassLoader()
-                        : unpack(new String(index.readAllBytes(), StandardCharsets.UTF_8));
-            } catch (IOException failure) {
-                throw new UncheckedIOException(
-                        "cannot unpack the server into " + System.getProperty("java.io.tmpdir"), failure);
-            }
+            // Before this module is packaged, its dependency on the server provides the classes.
+            loader = ServerClassLoader.isPackaged() ? ServerClassLoader.create() : Isolated.class.getClassLoader();
         }
         return loader;
-    }
-
-    private static ClassLoader unpack(String classPath) throws IOException {
-        Path directory = Files.createTempDirectory("pharos-test-server");
-        directory.toFile().deleteOnExit();
-        List<URL> jars = new ArrayList<>();
-        for (String entry : classPath.strip().split(":", -1)) {
-            Path jar = directory.resolve(Path.of(entry).getFileName());
-            jar.toFile().deleteOnExit();
-            try (InputStream content = Isolated.class.getResourceAsStream(LIBRARIES + jar.getFileName())) {
-                Files.copy(Objects.requireNonNull(content, entry), jar);
-            }
-            jars.add(jar.toUri().toURL());
-        }
-        return new URLClassLoader("pharos-server", jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 
     /** Calls a method that cannot be interrupted, and returns its result. */

@@ -13,6 +13,7 @@ import org.springframework.test.context.TestPropertySource;
 /**
  * A {@code @SpringBootTest} that runs an embedded Pharos server on a free port, with an empty store. Tests that share
  * an application context also share the server. The application must use the Pharos Spring Boot starter.
+ * To simulate an outage, inject the {@link LocalCluster}, and stop its member.
  *
  * <pre>{@code
  * @PharosTest(webEnvironment = WebEnvironment.RANDOM_PORT)

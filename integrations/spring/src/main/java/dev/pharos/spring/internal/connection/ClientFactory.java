@@ -80,7 +80,8 @@ public final class ClientFactory implements AutoCloseable {
         return isTest && !properties.embedded().enabled() && !properties.connectInTests();
     }
 
-    private EmbeddedServer embeddedServer(PharosProperties.Embedded properties) {
+    /** Returns the server inside the application, and starts it on first use. */
+    public synchronized EmbeddedServer embeddedServer(PharosProperties.Embedded properties) {
         if (!ClassUtils.isPresent(SERVER_CLASS, ClientFactory.class.getClassLoader())) {
             throw new PharosStartupException(
                     "The embedded Pharos server is enabled, but it is not on the class path.",

@@ -12,7 +12,7 @@ import org.springframework.util.FileSystemUtils;
 import org.springframework.util.StringUtils;
 
 /** A cluster of one member inside the application. Only this class needs the server on the class path. */
-record EmbeddedServer(
+public record EmbeddedServer(
         LocalCluster cluster, String url, @Nullable Path temporaryDirectory) implements AutoCloseable {
     private static final Log LOG = LogFactory.getLog(EmbeddedServer.class);
 
