@@ -621,6 +621,50 @@
   </build>
 
   <profiles>
+    <!-- Only the descriptor is compiled as a module, so the build and the tests stay on the class path. -->
+    <profile>
+      <id>module-descriptor</id>
+      <activation>
+        <file>
+          <exists>src/main/module/module-info.java</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>module-descriptor</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>compile</goal>
+                </goals>
+                <configuration>
+                  <compileSourceRoots>
+                    <root>${project.basedir}/src/main/module</root>
+                  </compileSourceRoots>
+                  <multiReleaseOutput>true</multiReleaseOutput>
+                  <compilerArgs combine.self="override">
+                    <arg>-Xlint:none</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <configuration>
+              <archive>
+                <manifestEntries>
+                  <Multi-Release>true</Multi-Release>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The launchers omit these modules. Maven downloads the 150 POMs that they import even if it doesn't build them. -->
     <profile>
       <id>spring</id>
@@ -633,6 +677,28 @@
         <module>integrations/spring</module>
         <module>packaging/spring-boot3</module>
       </modules>
+    </profile>
+    <!-- mvn -Pdesktop verify: the tests that must pass on Windows and macOS. -->
+    <profile>
+      <id>desktop</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>dev/pharos/wire/internal/**/*Test.java</include>
+                <include>dev/pharos/raft/storage/**/*Test.java</include>
+                <include>dev/pharos/client/**/*Test.java</include>
+                <include>dev/pharos/recipes/**/*Test.java</include>
+                <include>dev/pharos/test/**/*Test.java</include>
+                <include>**/PortDetectionTest.java</include>
+                <include>**/PharosTestAnnotationTest.java</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- mvn -Plong verify: runs the long tests, and the tests with @EveryServer against etcd. -->
     <profile>

@@ -32,6 +32,15 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>
+    <!-- gRPC needs these two at run time, and the module descriptor requires them on its behalf. -->
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler-proxy</artifactId>
+    </dependency>
     <!-- Newer than the generated code, which runs with both: with it, applications get no warning on JDK 25. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -15,12 +15,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs an application with the published jars in a separate JVM, also next to other versions of their libraries. */
 @Timeout(300)
@@ -60,10 +63,15 @@ final class PublishedJarsTest {
     /** Runs the application with other libraries in front of its own. Returns its output and its exit code. */
     private static String run(List<String> before, List<String> own) throws IOException, InterruptedException {
         String joined = Stream.concat(before.stream(), own.stream()).collect(Collectors.joining(File.pathSeparator));
+        return run("-cp", joined, Application.class.getName());
+    }
+
+    private static String run(String... arguments) throws IOException, InterruptedException {
         Path output = Files.createTempFile(folder, "application", ".log");
         List<String> command = new ArrayList<>(List.of(TestJvm.JAVA));
         command.addAll(TestJvm.NO_WARNINGS);
-        command.addAll(List.of("-cp", joined, Application.class.getName(), cluster.endpoint()));
+        command.addAll(List.of(arguments));
+        command.add(cluster.endpoint());
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
@@ -108,6 +116,37 @@ final class PublishedJarsTest {
     @Test
     void the_plain_jars_work_with_old_libraries_that_fit_each_other() throws IOException, InterruptedException {
         assertThat(run(old("grpc", "netty", "guava", "protobuf-java-3"), TESTS)).endsWith("exit 0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dev.pharos.discovery", "dev.pharos.shaded"})
+    void an_application_runs_on_the_module_path_without_options(String module, @TempDir Path work) throws Exception {
+        String libraries = module.endsWith("shaded")
+                ? SHADED.toString()
+                : Files.readString(SHADED.resolveSibling("runtime-classpath"));
+        Path source = Path.of("src/test/java", Application.class.getName().replace('.', '/') + ".java");
+        Path main = Files.writeString(
+                work.resolve("Application.java"), Files.readString(source).replaceFirst("package .*;", "package app;"));
+        Path descriptor =
+                Files.writeString(work.resolve("module-info.java"), "module app { requires " + module + "; }");
+        String classes = work.resolve("classes").toString();
+
+        int status = ToolProvider.getSystemJavaCompiler()
+                .run(
+                        null,
+                        null,
+                        null,
+                        "-proc:none",
+                        "-p",
+                        libraries,
+                        "-d",
+                        classes,
+                        descriptor.toString(),
+                        main.toString());
+
+        assertThat(status).isZero();
+        assertThat(run("-p", libraries + File.pathSeparator + classes, "-m", "app/app.Application"))
+                .endsWith("exit 0");
     }
 
     @Test
