@@ -3,8 +3,8 @@ package dev.pharos.agent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.runtime.process.BuildInfo;
-import dev.pharos.runtime.process.Systemd;
 import dev.pharos.runtime.process.ToolLogging;
+import dev.pharos.wire.internal.platform.Systemd;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -31,7 +31,9 @@ public final class AgentMain {
         System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host,connection");
         configureLog();
         try {
-            CommandLine commandLine = AgentCommand.parse(List.of(arguments));
+            List<String> words = List.of(arguments);
+            CommandLine commandLine =
+                    AgentCommand.parse(words.subList(words.indexOf("agent") == 0 ? 1 : 0, words.size()));
             if (commandLine.isUsageHelpRequested()) {
                 exit(0, FileDescriptor.out, commandLine.getUsageMessage().stripTrailing());
             }

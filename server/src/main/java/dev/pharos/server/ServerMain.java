@@ -11,11 +11,11 @@ import dev.pharos.server.config.ConfigResult.ShowVersion;
 import dev.pharos.server.observation.log.JulBridge;
 import dev.pharos.server.observation.log.LogOptions;
 import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.wire.internal.platform.OperatingSystem;
 import java.io.PrintStream;
 import java.security.Security;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** The entry point of the server: reads its configuration, then runs a member until a signal stops it. */
@@ -29,7 +29,8 @@ public final class ServerMain {
         shortenDnsCacheTtl();
         Map<String, String> environment = System.getenv();
         // Help, version and configuration errors go to the terminal; everything else goes to the log.
-        ConfigReader.read(List.of(arguments), environment)
+        List<String> flags = List.of(arguments);
+        ConfigReader.read(flags.subList(flags.indexOf("server") == 0 ? 1 : 0, flags.size()), environment)
                 .accept(new ConfigResultHandler(environment, System.out, System.err));
     }
 
@@ -75,7 +76,7 @@ public final class ServerMain {
             out.println("etcd Version: " + EtcdVersions.SERVER);
             out.println("Git SHA: " + (build.commit().isEmpty() ? "Not provided" : build.commit()));
             out.println("Go Version: none (Java " + Runtime.version().feature() + ")");
-            out.println("Go OS/Arch: " + System.getProperty("os.name", "").toLowerCase(Locale.ROOT) + "/" + machine);
+            out.println("Go OS/Arch: " + OperatingSystem.goName() + "/" + machine);
             out.println(build.line());
             exit(0);
         }

@@ -68,7 +68,9 @@ public final class PharosProgram extends CommandLineProgram {
     protected int execute(List<String> arguments) throws InterruptedException {
         String name = arguments.isEmpty() ? "" : arguments.get(0);
         List<String> rest = new ArrayList<>(arguments.subList(Math.min(1, arguments.size()), arguments.size()));
-        if (name.equals("version")) {
+        if (name.equals("version")
+                || (rest.equals(List.of("--version"))
+                        && CommandGroup.named(name).isPresent())) {
             return printPage(BuildInfo.current().line() + "\netcd API Version: " + EtcdVersions.SERVER
                     + "\nData Format: " + DataDir.FORMAT + "\nJava Version: " + Runtime.version() + "\n");
         }

@@ -2,6 +2,7 @@ package dev.pharos.cli.launch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pharos.testkit.jvm.TestJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,9 +63,16 @@ final class Launcher {
         return file;
     }
 
+    /** Replaces the program {@code java} with a script, except for the build, which needs a real JVM. */
+    static void fakeJava(Path home, String script) throws IOException {
+        program(
+                home.resolve("bin/java"),
+                "case $* in *BuildSourceTree.java*) exec " + TestJvm.JAVA + " \"$@\"; esac\n" + script);
+    }
+
     /** Creates a fake Java installation that prints how it was called. */
     static Path java(Path home, String version) throws IOException {
-        program(home.resolve("bin/java"), """
+        fakeJava(home, """
                 echo "pid=$$"
                 echo "arenas=$MALLOC_ARENA_MAX"
                 echo "tool-options=$JAVA_TOOL_OPTIONS"

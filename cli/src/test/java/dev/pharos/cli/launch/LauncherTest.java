@@ -61,11 +61,11 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "server --name a, ServerMain --name a",
+        "server --name a, ServerMain server --name a",
         "--version, ServerMain --version",
         "--help, ServerMain --help",
-        "help server, ServerMain --help",
-        "agent --dns-addr off, AgentMain --dns-addr off",
+        "help server, ServerMain server --help",
+        "agent --dns-addr off, AgentMain agent --dns-addr off",
         "grpc-proxy start, AgentMain grpc-proxy start",
         "help services drain, PharosMain services drain --help",
         "etcdctl get a, EtcdctlMain get a",
@@ -89,7 +89,7 @@ class LauncherTest {
         assertThat(ended.out())
                 .contains("pid=" + ended.pid() + "\n", "arenas=2\n")
                 .endsWith("<dev.pharos.server.ServerMain>\n<--name>\n<a b>\n<--data-dir=$x'\">\n<>\n");
-        assertThat(ended.out()).containsPattern("<-Xms[0-9]+m>\n<-Xmx[0-9]+m>").doesNotContain("native-access");
+        assertThat(ended.out()).containsPattern("<-Xms[0-9]+m>\n<-Xmx[0-9]+m>").doesNotContain("java24");
     }
 
     @Test
@@ -98,7 +98,7 @@ class LauncherTest {
         Map<String, String> environment =
                 Map.of("JAVA_HOME", java.toString(), "PHAROS_HEAP", "77m", "PHAROS_JAVA_OPTS", "-Da=1 -Db=2");
         Ended ended = Launcher.run(distribution(), folder, environment);
-        assertThat(ended.out()).contains("<-Xms77m>\n<-Xmx77m>\n", "<-Da=1>\n<-Db=2>\n", "<--enable-native-access");
+        assertThat(ended.out()).contains("<-Xms77m>\n<-Xmx77m>\n", "<-Da=1>\n<-Db=2>\n", "java24.options>");
     }
 
     @Test
@@ -146,6 +146,16 @@ class LauncherTest {
                     .isEqualTo("pharos: JAVA_HOME=" + home + " contains " + found
                             + ", but Pharos requires Java 17 or later: correct or unset JAVA_HOME\n");
         });
+    }
+
+    @Test
+    void a_java_that_only_forwards_to_a_runtime_is_asked_for_its_home() throws IOException {
+        Path real = Launcher.java(folder.resolve("real jdk"), "21.0.1");
+        Launcher.program(folder.resolve("shims/java"), "echo '    java.home = " + real + "' >&2\n");
+
+        Ended ended = run(distribution(), Map.of("PATH", folder.resolve("shims") + ":/usr/bin:/bin"));
+
+        assertThat(ended.out()).contains("<dev.pharos.server.ServerMain>");
     }
 
     private Ended run(Path script, Map<String, String> environment) {
@@ -210,7 +220,7 @@ class LauncherTest {
     void a_member_does_not_wait_for_its_training_run() throws IOException, InterruptedException {
         Path script = Launcher.install(folder.resolve("tree"), "pharos");
         Map<String, String> environment = maven(BUILDING);
-        Launcher.program(folder.resolve("jdk/bin/java"), """
+        Launcher.fakeJava(folder.resolve("jdk"), """
                 for each; do
                     case $each in -XX:ArchiveClassesAtExit=*)
                         timeout 30 sh -c 'until [ -e proceed ]; do sleep 0.1; done'
@@ -233,7 +243,7 @@ class LauncherTest {
     void a_training_run_that_was_killed_is_repeated() throws IOException, InterruptedException {
         Path script = Launcher.install(folder.resolve("tree"), "pharos");
         Map<String, String> environment = maven(BUILDING);
-        Launcher.program(folder.resolve("jdk/bin/java"), "case $* in *TrainingRun*) kill -9 $PPID; esac\n");
+        Launcher.fakeJava(folder.resolve("jdk"), "case $* in *TrainingRun*) kill -9 $PPID; esac\n");
         run(script, environment);
         awaitTrainingRun();
 
