@@ -80,6 +80,12 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
       <scope>test</scope>
@@ -148,7 +154,7 @@
             </goals>
             <configuration>
               <includeArtifactIds>rocksdbjni,netty-transport-native-epoll</includeArtifactIds>
-              <includes>librocksdbjni-linux64.so,META-INF/native/*.so</includes>
+              <includes>librocksdbjni-linux64.so,META-INF/native/*x86_64.so</includes>
               <outputDirectory>${project.build.directory}/pharos/native</outputDirectory>
               <markersDirectory>${project.build.directory}/pharos/native</markersDirectory>
               <fileMappers>

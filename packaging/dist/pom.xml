@@ -119,7 +119,7 @@
             </goals>
             <configuration>
               <includeArtifactIds>rocksdbjni,netty-transport-native-epoll</includeArtifactIds>
-              <includes>librocksdbjni-linux64.so,META-INF/native/*.so</includes>
+              <includes>librocksdbjni-linux64.so,META-INF/native/*x86_64.so</includes>
               <outputDirectory>${project.build.directory}/portable/native</outputDirectory>
               <fileMappers>
                 <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper" />

@@ -5,12 +5,12 @@ import dev.pharos.agent.etcd.ProxyTls;
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.Client;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.internal.platform.OperatingSystem;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -142,13 +142,9 @@ final class AgentLifecycle implements AutoCloseable {
                 || (host.equals("127.0.0.1") && listener.getAddress().isAnyLocalAddress());
     }
 
-    /** Asks the kernel, because Java would ask DNS, which may be this very agent. */
+    /** Asks the system, because Java would ask DNS, which may be this very agent. */
     static String hostName() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-        } catch (IOException notLinux) {
-            return "localhost";
-        }
+        return OperatingSystem.hostName().orElse("localhost");
     }
 
     @Override

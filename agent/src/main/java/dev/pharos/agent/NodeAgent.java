@@ -31,6 +31,7 @@ import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.runtime.http.HttpService;
 import dev.pharos.runtime.process.ToolMetrics;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -39,7 +40,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -223,8 +223,7 @@ final class NodeAgent {
     private void lockDataDir() throws IOException {
         FileChannel lock;
         try {
-            Files.createDirectories(
-                    savedDir(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            PlatformFiles.createPrivateDirectories(savedDir());
             lock = own(FileChannel.open(
                     options.dataDir.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE));
         } catch (IOException unusable) {

@@ -12,9 +12,9 @@ import dev.pharos.server.config.ServerOptions.ServiceOptions.SocketOptions;
 import dev.pharos.server.network.AddressCheck;
 import dev.pharos.server.network.ListenAddress;
 import dev.pharos.server.network.ListenException;
-import dev.pharos.server.network.ListeningProcess;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.process.ListenUrls;
+import dev.pharos.wire.internal.platform.ListeningSockets;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -74,7 +74,7 @@ record PreflightCheck(ServerOptions options, ServerLog log) {
         if (failure instanceof ListenException listen && listen.takenPort().isPresent()) {
             int port = listen.takenPort().getAsInt();
             return "port " + port + " is in use by "
-                    + ListeningProcess.find(port).orElse("another process")
+                    + ListeningSockets.describeListener(port).orElse("another process")
                     + "; stop that process, or start this server on other ports with: " + commandForAnotherServer();
         }
         if (failure instanceof SecuritySetupException) {

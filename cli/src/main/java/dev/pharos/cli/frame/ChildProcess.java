@@ -3,7 +3,8 @@ package dev.pharos.cli.frame;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.GoStringLiterals;
-import java.io.File;
+import dev.pharos.wire.internal.platform.OperatingSystem;
+import dev.pharos.wire.internal.platform.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class ChildProcess {
      */
     public static Process startWithoutInput(
             RunningCommand runningCommand, List<String> command, Map<String, String> variables) {
-        ProcessBuilder builder = prepare(runningCommand, command).redirectInput(new File("/dev/null"));
+        ProcessBuilder builder = prepare(runningCommand, command).redirectInput(OperatingSystem.nullDevice());
         variables.forEach((name, value) -> builder.environment().put(name, RawProcessArguments.encodeForChild(value)));
         return start(builder, command.get(0));
     }
@@ -49,7 +50,7 @@ public final class ChildProcess {
         runningCommand.err().flush();
         List<String> words =
                 command.stream().map(RawProcessArguments::encodeForChild).toList();
-        ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
+        ProcessBuilder builder = new ProcessBuilder(Processes.resolve(words)).inheritIO();
         // If the launcher has replaced LC_ALL for this JVM, the user's command gets the original value back.
         String original = System.getProperty("pharos.original-lc-all");
         if (original != null) {

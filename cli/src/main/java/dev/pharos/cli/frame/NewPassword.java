@@ -2,11 +2,11 @@ package dev.pharos.cli.frame;
 
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
@@ -30,8 +30,7 @@ public final class NewPassword {
     public static String inFile(Path file) {
         try {
             if (!Files.exists(file)) {
-                Files.createFile(
-                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                Files.createFile(file, PlatformFiles.privateFile());
                 Files.writeString(file, random() + "\n", StandardOpenOption.SYNC);
             }
             return Files.readString(file)

@@ -1,14 +1,14 @@
 package dev.pharos.cli.frame;
 
 import dev.pharos.runtime.process.RawProcessArguments;
+import dev.pharos.wire.internal.platform.OperatingSystem;
+import dev.pharos.wire.internal.platform.ProcFileSystem;
 import java.io.BufferedInputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
@@ -69,7 +69,9 @@ public record ProcessContext(
     }
 
     private static Set<Stream> readTerminals() {
-        String numbers = System.getProperty(TERMINALS, "");
+        // A batch file cannot tell. Passwords must still be hidden, and Java has a console if the input is a terminal.
+        String numbers =
+                System.getProperty(TERMINALS, OperatingSystem.isWindows() && System.console() != null ? "0" : "");
         Set<Stream> terminals = EnumSet.noneOf(Stream.class);
         for (Stream stream : Stream.values()) {
             if (numbers.contains(String.valueOf(stream.number))) {
@@ -85,11 +87,6 @@ public record ProcessContext(
      * how long it has waited to run.
      */
     private static int readSlowdown() {
-        try (InputStream in = new FileInputStream("/proc/thread-self/schedstat")) {
-            String[] nanos = new String(in.readNBytes(100), StandardCharsets.US_ASCII).split(" ", -1);
-            return (int) Math.min(MAX_SLOWDOWN, 1 + Long.parseLong(nanos[1]) / Math.max(1, Long.parseLong(nanos[0])));
-        } catch (IOException unknown) {
-            return 1;
-        }
+        return (int) Math.min(MAX_SLOWDOWN, 1 + ProcFileSystem.waitRatioOfThread());
     }
 }

@@ -2,19 +2,12 @@ package dev.pharos.discovery.registration;
 
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.internal.ExponentialBackoff;
-import java.io.BufferedReader;
+import dev.pharos.wire.internal.platform.ListeningSockets;
+import dev.pharos.wire.internal.platform.OperatingSystem;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
+import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
@@ -68,9 +61,12 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
 
     static AddressDetector of(List<Endpoint> registry) {
         return new AddressDetector(
-                registry, ListeningSockets.OF_THIS_PROCESS, name -> System.getProperty(name, System.getenv(name)));
+                registry,
+                ListeningSockets.of(OperatingSystem.current()),
+                name -> System.getProperty(name, System.getenv(name)));
     }
 
+    /** @throws IllegalStateException if a port is wanted, and the system does not show the sockets of this process */
     DetectedAddress detect(RegistrationRequest request) {
         String host = request.host()
                 .orElseGet(() -> AdvertisedAddress.detect(registry).host());
@@ -89,24 +85,27 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
     }
 
     /** @param open the sockets at one port; if there are none, the process doesn't listen yet, or listens elsewhere */
-    private DetectedAddress detectHost(String defaultHost, List<ListeningSocket> open) {
+    private DetectedAddress detectHost(String defaultHost, List<InetSocketAddress> open) {
         boolean hasDefault = open.stream()
-                .anyMatch(socket -> socket.address().isAnyLocalAddress()
-                        || socket.address().getHostAddress().equals(defaultHost));
+                .anyMatch(socket -> socket.getAddress().isAnyLocalAddress()
+                        || socket.getAddress().getHostAddress().equals(defaultHost));
         if (open.isEmpty() || hasDefault) {
             return new DetectedAddress(defaultHost, "");
         }
-        Optional<ListeningSocket> reachable = open.stream()
-                .filter(socket -> !socket.isLoopback())
+        Optional<InetSocketAddress> reachable = open.stream()
+                .filter(socket -> !socket.getAddress().isLoopbackAddress())
                 .findFirst()
                 .or(() -> open.stream().findFirst().filter(local -> AdvertisedAddress.isRegistryLocal(registry)));
         return reachable
-                .map(socket -> new DetectedAddress(socket.address().getHostAddress(), ""))
+                .map(socket -> new DetectedAddress(socket.getAddress().getHostAddress(), ""))
                 .orElseGet(() -> new DetectedAddress(defaultHost, loopbackOnlyProblem(open)));
     }
 
-    private static String loopbackOnlyProblem(List<ListeningSocket> open) {
-        return "this process listens only on " + open + ", which other machines cannot reach;"
+    private static String loopbackOnlyProblem(List<InetSocketAddress> open) {
+        return "this process listens only on "
+                + open.stream()
+                        .map(socket -> socket.getAddress().getHostAddress() + ":" + socket.getPort())
+                        .toList() + ", which other machines cannot reach;"
                 + " bind the server to the wildcard address 0.0.0.0";
     }
 
@@ -115,18 +114,22 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
                 .filter(name -> readPort(name).isPresent())
                 .findFirst();
         Optional<Integer> configuredPort = setting.flatMap(this::readPort);
-        List<ListeningSocket> own;
+        List<InetSocketAddress> own;
         try {
             own = withoutManagementPorts(sockets.ofProcess());
         } catch (IOException unavailable) {
-            String problem = "cannot detect the listening port on this operating system; " + advice(request);
-            return new DetectedAddress(host, configuredPort, configuredPort.isPresent() ? "" : problem);
+            return new DetectedAddress(
+                    host,
+                    Optional.of(configuredPort.orElseThrow(() -> new IllegalStateException(
+                            "cannot detect the listening port (" + unavailable.getMessage() + "); " + advice(request),
+                            unavailable))),
+                    "");
         }
         if (configuredPort.isEmpty()) {
             return choosePort(request, host, own);
         }
-        List<ListeningSocket> matching = own.stream()
-                .filter(socket -> socket.port() == configuredPort.get())
+        List<InetSocketAddress> matching = own.stream()
+                .filter(socket -> socket.getPort() == configuredPort.get())
                 .toList();
         if (matching.isEmpty()) {
             String otherPorts = own.isEmpty() ? "" : ", only on " + ports(own);
@@ -138,18 +141,19 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
         return choosePort(request, host, matching);
     }
 
-    private static NavigableSet<Integer> ports(List<ListeningSocket> sockets) {
-        return sockets.stream().map(ListeningSocket::port).collect(Collectors.toCollection(TreeSet::new));
+    private static NavigableSet<Integer> ports(List<InetSocketAddress> sockets) {
+        return sockets.stream().map(InetSocketAddress::getPort).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** @param own the sockets of this process that may belong to the service */
-    private DetectedAddress choosePort(RegistrationRequest request, String host, List<ListeningSocket> own) {
+    private DetectedAddress choosePort(RegistrationRequest request, String host, List<InetSocketAddress> own) {
         boolean allowsLoopback = request.host()
                 .map(AdvertisedAddress::isLoopback)
                 .orElseGet(() -> AdvertisedAddress.isRegistryLocal(registry));
-        List<ListeningSocket> open =
-                own.stream().filter(socket -> !socket.isLoopback()).toList();
-        List<ListeningSocket> usable = open.isEmpty() && allowsLoopback ? own : open;
+        List<InetSocketAddress> open = own.stream()
+                .filter(socket -> !socket.getAddress().isLoopbackAddress())
+                .toList();
+        List<InetSocketAddress> usable = open.isEmpty() && allowsLoopback ? own : open;
         NavigableSet<Integer> ports = ports(usable);
         if (ports.size() == 1) {
             String reachableHost =
@@ -188,7 +192,7 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
             ExponentialBackoff backoff) {
         CompletableFuture.delayedExecutor(backoff.nextDelay().toMillis(), TimeUnit.MILLISECONDS, executor)
                 .execute(() -> {
-                    DetectedAddress current = detect(request);
+                    DetectedAddress current = detectAgain(request, previous);
                     boolean isStable = current.port().isEmpty() || current.equals(previous);
                     if (!isStable || !isAccepted.test(current)) {
                         if (!isStable) {
@@ -197,6 +201,15 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
                         detectUntil(request, executor, isAccepted, current, backoff);
                     }
                 });
+    }
+
+    /** The first detection has worked, so a failure is temporary, such as a program that could not be started. */
+    private DetectedAddress detectAgain(RegistrationRequest request, DetectedAddress previous) {
+        try {
+            return detect(request);
+        } catch (IllegalStateException unavailable) {
+            return new DetectedAddress(previous.host(), String.valueOf(unavailable.getMessage()));
+        }
     }
 
     private static String advice(RegistrationRequest request) {
@@ -211,7 +224,7 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
     }
 
     /** Removes the ports of debuggers and JMX. */
-    private List<ListeningSocket> withoutManagementPorts(List<ListeningSocket> all) {
+    private List<InetSocketAddress> withoutManagementPorts(List<InetSocketAddress> all) {
         Set<Integer> managementPorts = new HashSet<>();
         JMX_SETTINGS.forEach(setting -> readPort(setting).ifPresent(managementPorts::add));
         for (String option : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
@@ -221,113 +234,7 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
             }
         }
         return all.stream()
-                .filter(socket -> !managementPorts.contains(socket.port()))
+                .filter(socket -> !managementPorts.contains(socket.getPort()))
                 .toList();
-    }
-
-    /**
-     * A listening TCP socket.
-     *
-     * @param address the local address; the wildcard address stands for all addresses of the machine
-     */
-    record ListeningSocket(InetAddress address, int port) {
-        /** Whether only processes on this machine can connect. */
-        boolean isLoopback() {
-            return address.isLoopbackAddress();
-        }
-
-        @Override
-        public String toString() {
-            return address.getHostAddress() + ":" + port;
-        }
-    }
-
-    /**
-     * Lists listening TCP sockets from Linux's {@code /proc} (proc(5)). Thread-safe.
-     *
-     * @param process the directory of a process under {@code /proc}
-     */
-    record ListeningSockets(Path process) {
-        static final ListeningSockets OF_THIS_PROCESS = new ListeningSockets(Path.of("/proc/self"));
-
-        private static final int LOCAL_ADDRESS = 1;
-        private static final int STATE = 3;
-        private static final int INODE = 9;
-        private static final String LISTENING = "0A";
-        private static final int HEX_RADIX = 16;
-        private static final int WORD_DIGITS = 8;
-
-        /**
-         * Returns the sockets of the process.
-         *
-         * @throws IOException if the system doesn't show them
-         */
-        List<ListeningSocket> ofProcess() throws IOException {
-            Set<String> inodes = new HashSet<>();
-            try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(process.resolve("fd"))) {
-                for (Path descriptor : descriptors) {
-                    inodes.add(target(descriptor));
-                }
-            }
-            return read(inode -> inodes.contains("socket:[" + inode + "]"));
-        }
-
-        private static String target(Path descriptor) throws IOException {
-            try {
-                return Files.readSymbolicLink(descriptor).toString();
-            } catch (NoSuchFileException closedMeanwhile) {
-                return "";
-            }
-        }
-
-        /**
-         * Returns the sockets of all processes on this port.
-         *
-         * @throws IOException if the system doesn't show them
-         */
-        List<ListeningSocket> onPort(int port) throws IOException {
-            return read(any -> true).stream()
-                    .filter(socket -> socket.port() == port)
-                    .toList();
-        }
-
-        private List<ListeningSocket> read(Predicate<String> filter) throws IOException {
-            List<ListeningSocket> found = new ArrayList<>();
-            for (String table : List.of("net/tcp", "net/tcp6")) {
-                Path file = process.resolve(table);
-                // A system without IPv6 lacks the second table.
-                if (table.equals("net/tcp") || Files.exists(file)) {
-                    read(file, filter, found);
-                }
-            }
-            return found;
-        }
-
-        /** Listening sockets come first, so the thousands of connections after them needn't be read. */
-        private static void read(Path table, Predicate<String> filter, List<ListeningSocket> found) throws IOException {
-            try (BufferedReader lines = Files.newBufferedReader(table, StandardCharsets.US_ASCII)) {
-                lines.readLine();
-                for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                    String[] columns = line.strip().split("\\s+", -1);
-                    if (!columns[STATE].equals(LISTENING)) {
-                        return;
-                    }
-                    if (filter.test(columns[INODE])) {
-                        found.add(parse(columns[LOCAL_ADDRESS]));
-                    }
-                }
-            }
-        }
-
-        /** Parses an address, which is written as 32-bit words in the machine's byte order. */
-        private static ListeningSocket parse(String text) throws IOException {
-            int colon = text.indexOf(':');
-            ByteBuffer address = ByteBuffer.allocate(colon / 2).order(ByteOrder.nativeOrder());
-            for (int i = 0; i < colon; i += WORD_DIGITS) {
-                address.putInt(Integer.parseUnsignedInt(text.substring(i, i + WORD_DIGITS), HEX_RADIX));
-            }
-            return new ListeningSocket(
-                    InetAddress.getByAddress(address.array()), Integer.parseInt(text.substring(colon + 1), HEX_RADIX));
-        }
     }
 }

@@ -1,14 +1,12 @@
 package dev.pharos.discovery.registration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.discovery.registration.AddressDetector.DetectedAddress;
-import dev.pharos.discovery.registration.AddressDetector.ListeningSocket;
-import dev.pharos.discovery.registration.AddressDetector.ListeningSockets;
+import dev.pharos.wire.internal.platform.ListeningSockets;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -17,11 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads a folder in the format of Linux's {@code /proc}, for a little-endian machine. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "The simulated /proc consists of symbolic links.")
 final class AddressDetectorTest {
     private static final String HEADER =
             "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid";
@@ -61,7 +60,7 @@ final class AddressDetectorTest {
     private DetectedAddress detect(RegistrationRequest request) throws IOException {
         Files.writeString(process.resolve("net/tcp"), tcp + line(WILDCARD, 1, "01", 999) + line(WILDCARD, 2, "0A", 1));
         Files.writeString(process.resolve("net/tcp6"), tcp6);
-        return new AddressDetector(LOCAL_REGISTRY, new ListeningSockets(process), settings::get).detect(request);
+        return new AddressDetector(LOCAL_REGISTRY, new ListeningSockets.Proc(process), settings::get).detect(request);
     }
 
     @Test
@@ -149,21 +148,11 @@ final class AddressDetectorTest {
     @Test
     void without_proc_the_settings_are_used() {
         AddressDetector withoutProc =
-                new AddressDetector(LOCAL_REGISTRY, new ListeningSockets(process.resolve("none")), settings::get);
-        assertThat(withoutProc.detect(REMOTE).problem()).contains("cannot detect the listening port");
+                new AddressDetector(LOCAL_REGISTRY, new ListeningSockets.Proc(process.resolve("none")), settings::get);
+        assertThatThrownBy(() -> withoutProc.detect(REMOTE))
+                .hasMessageContainingAll("cannot detect the listening port", "PORT, ttl");
         settings.put("PORT", "8080");
         assertThat(withoutProc.detect(REMOTE).port()).contains(8080);
         assertThat(withoutProc.detect(REMOTE.withPort("http", 80)).problem()).isEmpty();
-    }
-
-    @Test
-    @EnabledOnOs(OS.LINUX)
-    void the_sockets_of_this_process_are_listed() throws IOException {
-        try (ServerSocket open = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            ListeningSocket expected = new ListeningSocket(open.getInetAddress(), open.getLocalPort());
-            assertThat(ListeningSockets.OF_THIS_PROCESS.ofProcess()).contains(expected);
-            assertThat(ListeningSockets.OF_THIS_PROCESS.onPort(open.getLocalPort()))
-                    .containsExactly(expected);
-        }
     }
 }

@@ -9,8 +9,8 @@ import dev.pharos.haproxy.runtime.SyncTarget;
 import dev.pharos.haproxy.sync.ChildHaproxyTarget;
 import dev.pharos.haproxy.sync.CommandTarget;
 import dev.pharos.haproxy.sync.ReloadRateLimiter;
+import dev.pharos.wire.internal.platform.Processes;
 import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -99,7 +99,7 @@ final class ProgramOptions {
             return new CommandTarget(reload);
         }
         RunningHaproxyOptions options = reload != null && stats != null
-                ? RunningHaproxyOptions.stats(stats, Reloader.withCommand(List.of("/bin/sh", "-c", reload)))
+                ? RunningHaproxyOptions.stats(stats, Reloader.withCommand(Processes.inShell(reload)))
                 : RunningHaproxyOptions.master(masterAddress(files));
         return RunningHaproxy.open(withServerOptions(options));
     }

@@ -23,7 +23,7 @@ import dev.pharos.haproxy.sync.Synchronizer;
 import dev.pharos.haproxy.sync.Synchronizer.RoundResult;
 import dev.pharos.haproxy.sync.Synchronizer.SyncPipeline;
 import dev.pharos.runtime.http.HttpService;
-import dev.pharos.runtime.process.Systemd;
+import dev.pharos.wire.internal.platform.Systemd;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;

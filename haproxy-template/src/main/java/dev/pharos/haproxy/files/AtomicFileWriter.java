@@ -1,6 +1,7 @@
 package dev.pharos.haproxy.files;
 
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.ClosedByInterruptException;
@@ -9,8 +10,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -107,7 +106,7 @@ public final class AtomicFileWriter {
         Path aside = temporaryPath(file.path());
         try {
             if (Files.exists(place)) {
-                keepOwnerAndMode(place, aside);
+                PlatformFiles.copyAccess(place, aside, "rwxrwxrwx");
             }
             DurableFiles.rename(aside, place);
         } catch (ClosedByInterruptException stopped) {
@@ -119,22 +118,6 @@ public final class AtomicFileWriter {
             LOG.log(System.Logger.Level.DEBUG, "overwriting {0} in place: {1}", place, rejected.toString());
             overwrite(place, file.text());
         }
-    }
-
-    private static void keepOwnerAndMode(Path from, Path to) throws IOException {
-        PosixFileAttributeView target = Files.getFileAttributeView(to, PosixFileAttributeView.class);
-        if (target == null) {
-            return;
-        }
-        PosixFileAttributes before = Files.readAttributes(from, PosixFileAttributes.class);
-        PosixFileAttributes now = target.readAttributes();
-        if (!now.group().equals(before.group())) {
-            target.setGroup(before.group());
-        }
-        if (!now.owner().equals(before.owner())) {
-            target.setOwner(before.owner());
-        }
-        target.setPermissions(before.permissions());
     }
 
     private static void overwrite(Path file, String text) throws IOException {

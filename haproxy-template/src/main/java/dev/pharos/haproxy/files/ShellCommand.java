@@ -1,5 +1,6 @@
 package dev.pharos.haproxy.files;
 
+import dev.pharos.wire.internal.platform.Processes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,7 @@ public record ShellCommand(String line, Duration timeout) {
     public CommandResult run() throws InterruptedException {
         Process process;
         try {
-            process = new ProcessBuilder("/bin/sh", "-c", line)
+            process = new ProcessBuilder(Processes.inShell(line))
                     .redirectErrorStream(true)
                     .start();
             process.getOutputStream().close();

@@ -3,12 +3,12 @@ package dev.pharos.haproxy.files;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,13 +42,8 @@ public final class StateDirectory {
         try {
             for (String inside : List.of("generations", "rejected", "registry")) {
                 // The generated files and the cached keys may contain secrets.
-                Path own = Files.createDirectories(state.directory).resolve(inside);
-                if (own.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-                    Files.createDirectories(
-                            own, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-                } else {
-                    Files.createDirectories(own);
-                }
+                PlatformFiles.createPrivateDirectories(
+                        Files.createDirectories(state.directory).resolve(inside));
             }
             return state;
         } catch (IOException failure) {

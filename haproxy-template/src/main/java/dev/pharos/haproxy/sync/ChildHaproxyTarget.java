@@ -11,7 +11,7 @@ import dev.pharos.haproxy.runtime.RunningHaproxy.ApplyResult.Method;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions;
 import dev.pharos.haproxy.runtime.SyncTarget;
 import dev.pharos.haproxy.runtime.UpdatePlan;
-import dev.pharos.runtime.process.ProcessSignals;
+import dev.pharos.wire.internal.platform.Processes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -152,7 +152,7 @@ public final class ChildHaproxyTarget implements SyncTarget {
 
     private void end(ProcessHandle process) {
         try {
-            ProcessSignals.send("USR1", process.pid());
+            Processes.signal("USR1", process.pid());
             process.onExit().get(drainTime.toMillis(), TimeUnit.MILLISECONDS);
         } catch (IOException | ExecutionException | TimeoutException unfinished) {
             // The process is terminated below.

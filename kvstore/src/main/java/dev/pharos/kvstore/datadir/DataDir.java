@@ -17,6 +17,7 @@ import dev.pharos.raft.storage.disk.DiskLock;
 import dev.pharos.raft.storage.disk.FileSystemDisk;
 import dev.pharos.raft.storage.disk.StorageException;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,14 +26,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -247,9 +244,7 @@ public final class DataDir {
         try {
             if (!Files.exists(formatFile()) || !Files.readString(formatFile()).equals(FORMAT + "\n")) {
                 DurableFiles.replace(
-                        formatFile(),
-                        out -> out.write((FORMAT + "\n").getBytes(UTF_8)),
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                        formatFile(), out -> out.write((FORMAT + "\n").getBytes(UTF_8)), PlatformFiles.privateFile());
             }
         } catch (IOException failed) {
             throw new UnusableDataDirException("cannot write " + formatFile() + ": " + failed.getMessage(), failed);
@@ -435,8 +430,6 @@ public final class DataDir {
      */
     static final class DirectoryPermissionCheck {
         private static final System.Logger LOG = System.getLogger(DirectoryPermissionCheck.class.getName());
-        private static final Set<PosixFilePermission> OTHERS =
-                EnumSet.complementOf(EnumSet.copyOf(PosixFilePermissions.fromString("rwx------")));
 
         private DirectoryPermissionCheck() {}
 
@@ -445,15 +438,13 @@ public final class DataDir {
                 if (!Files.isDirectory(directory)) {
                     return;
                 }
-                Set<PosixFilePermission> found = Files.getPosixFilePermissions(directory);
-                if (found.stream().anyMatch(OTHERS::contains)) {
-                    LOG.log(
-                            System.Logger.Level.WARNING,
-                            "the directory {0} has the permissions {1};"
-                                    + " rwx------ is recommended to deny access to other users",
-                            directory,
-                            PosixFilePermissions.toString(found));
-                }
+                PlatformFiles.modeIfShared(directory)
+                        .ifPresent(mode -> LOG.log(
+                                System.Logger.Level.WARNING,
+                                "the directory {0} has the permissions {1};"
+                                        + " rwx------ is recommended to deny access to other users",
+                                directory,
+                                mode));
             } catch (IOException | UnsupportedOperationException unknown) {
                 LOG.log(System.Logger.Level.DEBUG, "cannot read the permissions of {0}: {1}", directory, unknown);
             }

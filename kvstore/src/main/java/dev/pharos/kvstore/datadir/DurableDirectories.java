@@ -1,15 +1,13 @@
 package dev.pharos.kvstore.datadir;
 
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -42,23 +40,15 @@ public final class DurableDirectories {
         }
     }
 
-    /** Creates a directory and its parents, with access for the owner only. */
-    public static void createPrivate(Path directory) throws IOException {
-        Files.createDirectories(
-                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    }
-
     /** Copies the files of a directory, without subdirectories, into another one. They are durable afterwards. */
     public static void copyFiles(Path from, Path to) {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(from, Files::isRegularFile)) {
-            createPrivate(to);
+            PlatformFiles.createPrivateDirectories(to);
             for (Path file : files) {
                 Path copy = Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.REPLACE_EXISTING);
-                try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.READ)) {
-                    channel.force(true);
-                }
+                PlatformFiles.syncFile(copy);
             }
-            DurableFiles.syncDirectory(to);
+            PlatformFiles.syncDirectory(to);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

@@ -35,7 +35,7 @@ import dev.pharos.raft.storage.WriteAheadLog;
 import dev.pharos.raft.storage.disk.DiskLock;
 import dev.pharos.raft.storage.disk.FileSystemDisk;
 import dev.pharos.raft.storage.disk.StorageException;
-import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -181,7 +181,7 @@ public final class EtcdTakeover {
 
     private void buildDraft(LogContent log) throws IOException {
         DurableDirectories.remove(draft.member());
-        DurableDirectories.createPrivate(draft.member());
+        PlatformFiles.createPrivateDirectories(draft.member());
         Path database = database(log);
         List<Entry> applied;
         try (BoltDatabase db = BoltDatabase.open(database)) {
@@ -203,7 +203,7 @@ public final class EtcdTakeover {
             }
             writeLog(log, replay.apply(List.of()));
         }
-        DurableFiles.syncDirectory(draft.member());
+        PlatformFiles.syncDirectory(draft.member());
     }
 
     /**

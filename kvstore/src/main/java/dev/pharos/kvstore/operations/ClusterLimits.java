@@ -7,13 +7,13 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.apply.ApplyCost;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import dev.pharos.wire.proto.etcdserverpb.ApplyLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -196,10 +196,7 @@ public final class ClusterLimits {
         String text = toText();
         try {
             if (!text.equals(savedText)) {
-                DurableFiles.replace(
-                        file,
-                        out -> out.write(text.getBytes(UTF_8)),
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                DurableFiles.replace(file, out -> out.write(text.getBytes(UTF_8)), PlatformFiles.privateFile());
                 savedText = text;
             }
         } catch (IOException unwritable) {

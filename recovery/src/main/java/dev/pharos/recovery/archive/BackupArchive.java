@@ -2,10 +2,10 @@ package dev.pharos.recovery.archive;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import dev.pharos.wire.proto.pharospb.Changes;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -18,7 +18,6 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -298,18 +297,15 @@ public final class BackupArchive implements AutoCloseable {
         public void write(String name, Path content) throws IOException {
             Path path = root.resolve(name).toAbsolutePath();
             create(Objects.requireNonNull(path.getParent()));
-            DurableFiles.replace(
-                    path,
-                    out -> Files.copy(content, out),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            DurableFiles.replace(path, out -> Files.copy(content, out), PlatformFiles.privateFile());
         }
 
         private static void create(Path directory) throws IOException {
             Path parent = directory.getParent();
             if (parent != null && !Files.isDirectory(directory)) {
                 create(parent);
-                DurableDirectories.createPrivate(directory);
-                DurableFiles.syncDirectory(parent);
+                PlatformFiles.createPrivateDirectories(directory);
+                PlatformFiles.syncDirectory(parent);
             }
         }
 

@@ -12,6 +12,7 @@ import dev.pharos.recovery.datadir.ToolLog;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.internal.GoDuration;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -62,7 +63,7 @@ public record NewCluster(
             throws IOException {
         DataDir draft = DataDir.at(dataDir.resolve(".restoring"), Optional.empty());
         DurableDirectories.remove(draft.root());
-        DurableDirectories.createPrivate(dataDir);
+        PlatformFiles.createPrivateDirectories(dataDir);
         PrintStream silent = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
         SnapshotRestore.run(
                 database,

@@ -1,10 +1,10 @@
 package dev.pharos.recovery.datadir;
 
-import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.GoStringLiterals;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -145,7 +145,7 @@ public final class DataDirCopy {
         Path member = to.unfinishedMember();
         Map<Path, Long> sizes = sizes();
         totalBytes = sizes.values().stream().mapToLong(Long::longValue).sum();
-        DurableDirectories.createPrivate(member);
+        PlatformFiles.createPrivateDirectories(member);
         try {
             for (String name : UnfinishedFiles.names(from.member())) {
                 if (!name.equals(WAL)) {
@@ -160,7 +160,7 @@ public final class DataDirCopy {
         if (!sizes().equals(sizes)) {
             throw new SourceChangedException();
         }
-        DurableFiles.syncDirectory(member);
+        PlatformFiles.syncDirectory(member);
         if (to.walDir().isPresent()) {
             DurableFiles.rename(to.unfinishedWal(), to.walDir().get());
         }
@@ -191,11 +191,11 @@ public final class DataDirCopy {
     /** Follows symbolic links, which are often used to put the WAL on a separate disk. */
     private void copy(Path source, Path target) throws IOException {
         if (Files.isDirectory(source)) {
-            DurableDirectories.createPrivate(target);
+            PlatformFiles.createPrivateDirectories(target);
             for (String name : UnfinishedFiles.names(source)) {
                 copy(source.resolve(name), target.resolve(name));
             }
-            DurableFiles.syncDirectory(target);
+            PlatformFiles.syncDirectory(target);
         } else if (Files.isRegularFile(source) && !source.endsWith(LOCK)) {
             copyFile(source, target);
         }

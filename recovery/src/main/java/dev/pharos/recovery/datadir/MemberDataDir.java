@@ -7,15 +7,15 @@ import dev.pharos.raft.storage.disk.StorageException;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.ByteText;
+import dev.pharos.wire.internal.platform.Processes;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /** The data directory of a stopped member. */
 record MemberDataDir(Path root, Owner owner) {
-    private static final int CONFLICT_EXIT_CODE = 75;
 
     /** The server that wrote the data directory. */
     enum Owner {
@@ -88,48 +88,23 @@ record MemberDataDir(Path root, Owner owner) {
         }
     }
 
-    /**
-     * Takes the lock of etcd, which is a {@code flock}. The JVM has no call for it, so the command {@code flock}
-     * holds it until its input ends.
-     */
+    /** Takes the lock of etcd, which is a {@code flock}. */
     private static DiskLock lockEtcd(Path database) {
-        List<String> command = List.of(
-                "flock",
-                "--exclusive",
-                "--nonblock",
-                "--conflict-exit-code",
-                Integer.toString(CONFLICT_EXIT_CODE),
-                RawProcessArguments.encodeForChild(ByteText.ofUnicode(database.toString())),
-                "sh",
-                "-c",
-                "echo; cat");
         try {
-            Process holder = new ProcessBuilder(command)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            if (holder.getInputStream().read() != '\n') {
-                end(holder);
-                throw ExitException.error(
-                        holder.onExit().join().exitValue() == CONFLICT_EXIT_CODE
-                                ? database + " is in use by another process; stop etcd first"
-                                : "flock cannot lock " + database + "; check that this user can read the file");
-            }
-            return () -> end(holder);
-        } catch (IOException missing) {
-            throw ExitException.error("cannot run flock, which is needed to check whether etcd is using " + database
-                    + "; install util-linux");
-        }
-    }
-
-    private static void end(Process holder) {
-        try {
-            holder.getOutputStream().close();
-            holder.waitFor();
-        } catch (IOException gone) {
-            holder.destroy();
-        } catch (InterruptedException stopping) {
-            holder.destroy();
-            Thread.currentThread().interrupt();
+            Closeable lock = Processes.tryFlock(
+                            RawProcessArguments.encodeForChild(ByteText.ofUnicode(database.toString())))
+                    .orElseThrow(
+                            () -> ExitException.error(database + " is in use by another process; stop etcd first"));
+            return () -> {
+                try {
+                    lock.close();
+                } catch (IOException holderEnded) {
+                    // The lock has ended with its holder.
+                }
+            };
+        } catch (IOException unavailable) {
+            throw ExitException.error("cannot check whether etcd is using " + database + ": " + unavailable.getMessage()
+                    + "; this needs the program flock from util-linux, and permission to read the file");
         }
     }
 }

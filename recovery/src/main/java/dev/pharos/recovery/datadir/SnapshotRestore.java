@@ -13,7 +13,6 @@ import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.kvstore.cluster.V2MembershipJson;
-import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.kvstore.model.Event.Kind;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.mvcc.KeyBucketRow;
@@ -41,6 +40,7 @@ import dev.pharos.runtime.text.FileErrorText;
 import dev.pharos.runtime.text.GoStringLiterals;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -159,14 +159,14 @@ public final class SnapshotRestore {
 
     private void write(RestoredCluster cluster) throws IOException {
         Path snapshots = unfinishedMember().resolve("snap");
-        DurableDirectories.createPrivate(snapshots);
+        PlatformFiles.createPrivateDirectories(snapshots);
         DatabaseFileReader.read(snapshot, db -> {
             writeDatabase(db, cluster, snapshots.resolve("db"));
             return cluster;
         });
         RestoredLog.write(cluster, unfinishedWal(), snapshots);
-        DurableFiles.syncDirectory(snapshots);
-        DurableFiles.syncDirectory(unfinishedMember());
+        PlatformFiles.syncDirectory(snapshots);
+        PlatformFiles.syncDirectory(unfinishedMember());
     }
 
     private void writeDatabase(BoltDatabase db, RestoredCluster cluster, Path file) {
@@ -216,7 +216,7 @@ public final class SnapshotRestore {
                 UnfinishedFiles.delete(options.walDir().get());
             }
         }
-        DurableFiles.syncDirectory(options.dataDir().toAbsolutePath().resolveSibling("."));
+        PlatformFiles.syncDirectory(options.dataDir().toAbsolutePath().resolveSibling("."));
     }
 
     private Path member() {

@@ -1,6 +1,7 @@
 package dev.pharos.recovery.datadir;
 
 import dev.pharos.kvstore.datadir.DurableDirectories;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -8,11 +9,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /** The temporary names under which files and directories are created, before they are renamed. */
 final class UnfinishedFiles {
@@ -28,10 +26,7 @@ final class UnfinishedFiles {
 
     /** Creates a file that only its owner can read, and opens it for writing. */
     static FileChannel create(Path file) throws IOException {
-        return FileChannel.open(
-                file,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        return PlatformFiles.createPrivateFile(file);
     }
 
     /** Whether a directory is missing, or holds nothing but leftovers of an interrupted run. */

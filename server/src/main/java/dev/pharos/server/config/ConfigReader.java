@@ -4,11 +4,11 @@ import dev.pharos.server.config.Flag.FlagGroup;
 import dev.pharos.server.observation.log.LogEntry.LogField;
 import dev.pharos.server.observation.log.LogLevel;
 import dev.pharos.wire.internal.GoStrings;
+import dev.pharos.wire.internal.platform.ProcFileSystem;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -145,21 +145,13 @@ public final class ConfigReader {
      * this one.
      */
     private static final class DefaultRouteAddress {
-        private static final Path ROUTES = Path.of("/proc/net/route");
-        private static final String DEFAULT_DESTINATION = "00000000";
-
         static Optional<String> find() {
             try {
-                for (String line : Files.readAllLines(ROUTES)) {
-                    List<String> columns = List.of(line.strip().split("\\s+"));
-                    if (columns.size() > 1 && columns.get(1).equals(DEFAULT_DESTINATION)) {
-                        return address(columns.get(0));
-                    }
-                }
-            } catch (IOException e) {
-                // Only Linux has this file.
+                Optional<String> name = ProcFileSystem.defaultInterface();
+                return name.isPresent() ? address(name.get()) : Optional.empty();
+            } catch (IOException unavailable) {
+                return Optional.empty();
             }
-            return Optional.empty();
         }
 
         private static Optional<String> address(String interfaceName) throws IOException {

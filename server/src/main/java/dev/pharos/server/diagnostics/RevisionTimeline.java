@@ -1,6 +1,7 @@
 package dev.pharos.server.diagnostics;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import dev.pharos.wire.proto.pharospb.RevisionTime;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,8 +141,7 @@ public final class RevisionTimeline {
                 bytes.putLong(period.revision()).putLong(period.startMillis()).putLong(period.endMillis()));
         try {
             if (!isFileCurrent && !Files.exists(file)) {
-                Files.createFile(
-                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                Files.createFile(file, PlatformFiles.privateFile());
             }
             Files.write(
                     file,

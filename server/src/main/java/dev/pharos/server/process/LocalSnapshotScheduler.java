@@ -7,10 +7,10 @@ import com.google.common.hash.HashingOutputStream;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.pharos.kvstore.backup.Backup;
 import dev.pharos.kvstore.datadir.DataDir;
-import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.server.config.ServerOptions.StorageOptions.LocalSnapshotOptions;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.BufferedOutputStream;
 import java.io.File;
@@ -74,7 +74,7 @@ public final class LocalSnapshotScheduler implements AutoCloseable {
 
     private void saveIfDue() {
         try {
-            DurableDirectories.createPrivate(options.directory());
+            PlatformFiles.createPrivateDirectories(options.directory());
             Files.deleteIfExists(options.directory().resolve(DRAFT));
             Instant now = Instant.now();
             // Files from a time when the clock was ahead do not count.

@@ -2,6 +2,7 @@ package dev.pharos.server.process;
 
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.internal.EventLoopShutdown;
+import dev.pharos.wire.internal.platform.Systemd;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -70,7 +71,9 @@ public final class ServiceNotifier {
             throw new IOException("NOTIFY_SOCKET is not the address of a Unix domain socket");
         }
         if (!Epoll.isAvailable()) {
-            throw new IOException("this platform does not support Unix domain sockets", Epoll.unavailabilityCause());
+            // Java has no datagram sockets in the Unix domain.
+            Systemd.notifyAndWait(state, socket);
+            return;
         }
         // Names in the abstract namespace start with a null byte, which the variable writes as @.
         String path = socket.startsWith("@") ? "\0" + socket.substring(1) : socket;

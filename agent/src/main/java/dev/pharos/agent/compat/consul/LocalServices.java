@@ -30,6 +30,7 @@ import dev.pharos.discovery.health.probe.ProbeResult;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.runtime.budget.JsonSize;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -586,7 +587,7 @@ public final class LocalServices implements AutoCloseable {
         }
         try {
             Files.deleteIfExists(fileOf(key));
-            DurableFiles.syncDirectory(location.directory());
+            PlatformFiles.syncDirectory(location.directory());
         } catch (IOException failure) {
             throw unsaved(failure);
         }

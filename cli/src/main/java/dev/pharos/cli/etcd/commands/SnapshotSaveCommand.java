@@ -14,6 +14,7 @@ import dev.pharos.runtime.text.ByteTextDuration;
 import dev.pharos.runtime.text.EtcdNumberFormat;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import dev.pharos.wire.proto.etcdserverpb.SnapshotResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,12 +23,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * {@code snapshot save}: saves a snapshot of a member to a file. The data goes into a temporary file first, which is
@@ -112,10 +110,7 @@ public final class SnapshotSaveCommand {
 
     private SavedSnapshot writePart() throws IOException, InterruptedException {
         Files.deleteIfExists(part);
-        try (FileChannel out = FileChannel.open(
-                part,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+        try (FileChannel out = PlatformFiles.createPrivateFile(part)) {
             log("created temporary db file", "path", part.toString());
             try (ResponseStream<SnapshotResponse> stream =
                     command.rpc().maintenance().snapshot()) {

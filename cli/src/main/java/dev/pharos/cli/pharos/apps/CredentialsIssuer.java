@@ -2,7 +2,6 @@ package dev.pharos.cli.pharos.apps;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.collect.Sets;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.NewPassword;
 import dev.pharos.cli.frame.RunningCommand;
@@ -17,17 +16,14 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import dev.pharos.wire.internal.tls.PemFiles;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -142,19 +138,11 @@ record CredentialsIssuer(RunningCommand command, ServicesContext cluster, Applic
     /** A replaced file keeps its owner and its group, because the application rarely runs as the operator. */
     private static void write(Path file, String text) throws IOException {
         Path target = Files.exists(file) ? file.toRealPath() : file;
-        PosixFileAttributeView view = Files.getFileAttributeView(target, PosixFileAttributeView.class);
-        PosixFileAttributes before = view != null && Files.exists(target) ? view.readAttributes() : null;
         Path draft = target.resolveSibling("." + target.getFileName() + ".new");
         try {
             DurableFiles.replacePrivate(draft, out -> out.write(text.getBytes(UTF_8)));
-            if (before != null) {
-                // The application may be able to replace the draft with a link.
-                PosixFileAttributeView after =
-                        Files.getFileAttributeView(draft, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-                after.setOwner(before.owner());
-                after.setGroup(before.group());
-                after.setPermissions(
-                        Sets.intersection(before.permissions(), PosixFilePermissions.fromString("rw-r-----")));
+            if (Files.exists(target)) {
+                PlatformFiles.copyAccess(target, draft, "rw-r-----");
             }
             DurableFiles.rename(draft, target);
         } finally {

@@ -15,6 +15,7 @@ import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.ByteText;
+import dev.pharos.wire.internal.platform.DetachedProcess.State;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -140,12 +141,14 @@ public final class ClusterCommand implements Command {
                         "pause",
                         "NAME...",
                         "Freezes members (SIGSTOP)",
-                        (cluster, names) -> cluster.processes().signal(cluster.named(names), "STOP", "is frozen")),
+                        (cluster, names) ->
+                                cluster.processes().changeTo(cluster.named(names), State.FROZEN, "is frozen")),
                 command(
                         "resume",
                         "NAME...",
                         "Resumes frozen members (SIGCONT)",
-                        (cluster, names) -> cluster.processes().signal(cluster.named(names), "CONT", "is running")));
+                        (cluster, names) ->
+                                cluster.processes().changeTo(cluster.named(names), State.RUNNING, "is running")));
     }
 
     private static Stream<Command> forMembership() {

@@ -16,6 +16,7 @@ import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.TerminalText;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +88,7 @@ public final class InitCommand implements Command {
         try {
             new ProductionClusterDirectory(draft)
                     .create(members, companyCa(arguments), aliases(arguments), backupUrl(arguments));
-            DurableFiles.syncDirectory(draft);
+            PlatformFiles.syncDirectory(draft);
             DurableFiles.rename(draft, out);
         } finally {
             DurableDirectories.remove(draft);

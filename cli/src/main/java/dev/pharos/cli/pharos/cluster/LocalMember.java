@@ -1,10 +1,11 @@
 package dev.pharos.cli.pharos.cluster;
 
-import dev.pharos.runtime.process.ProcessSignals;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.wire.internal.DurableFiles;
-import java.io.File;
+import dev.pharos.wire.internal.platform.DetachedProcess;
+import dev.pharos.wire.internal.platform.DetachedProcess.State;
+import dev.pharos.wire.internal.platform.OperatingSystem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -22,8 +23,7 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * A member with its directory and its process. The process is identified by its ID and its start time, so that no other
- * process gets a signal.
+ * A member with its directory and its process.
  *
  * @param directory has the name of the member
  */
@@ -31,18 +31,6 @@ record LocalMember(Path directory, boolean isSecure, int clientPort, int peerPor
     private static final String SETTINGS = "settings";
     private static final int LOG_TAIL_BYTES = 8192;
     private static final int LOG_TAIL_LINES = 5;
-
-    // Indexes among the fields of /proc/PID/stat that follow the program's name.
-    private static final int STATE = 0;
-    private static final int THREADS = 17;
-    private static final int START_TIME = 19;
-
-    /**
-     * A process that hasn't ended.
-     *
-     * @param isDying whether its first thread has ended, and the others are about to
-     */
-    record Running(long pid, boolean isFrozen, boolean isDying) {}
 
     static boolean isIn(Path directory) {
         return Files.isRegularFile(directory.resolve(SETTINGS));
@@ -138,8 +126,8 @@ record LocalMember(Path directory, boolean isSecure, int clientPort, int peerPor
             }
         }
         Properties settings = settings(directory);
-        List<String> command = new ArrayList<>(
-                List.of("setsid", ByteText.toUnicode(environment.getOrDefault("PHAROS_COMMAND", "pharos"))));
+        List<String> command =
+                new ArrayList<>(List.of(ByteText.toUnicode(environment.getOrDefault("PHAROS_COMMAND", "pharos"))));
         command.addAll(List.of("--name", name(), "--data-dir", data().toString()));
         command.addAll(List.of("--listen-client-urls", clientUrl(), "--advertise-client-urls", clientUrl()));
         command.addAll(List.of("--listen-peer-urls", peerUrl(), "--initial-advertise-peer-urls", peerUrl()));
@@ -148,7 +136,6 @@ record LocalMember(Path directory, boolean isSecure, int clientPort, int peerPor
         command.addAll(flags);
         command.replaceAll(word -> RawProcessArguments.encodeForChild(ByteText.ofUnicode(word)));
         ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
         // Only flags configure these members.
@@ -156,39 +143,24 @@ record LocalMember(Path directory, boolean isSecure, int clientPort, int peerPor
         builder.environment().put("PHAROS_JAVA_OPTS", environment.getOrDefault("PHAROS_MEMBER_JAVA_OPTS", ""));
         Files.writeString(
                 log(), "---- " + Instant.now() + " start\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        long pid = builder.start().pid();
-        Files.writeString(
-                directory.resolve("pid"),
-                pid + " " + stat(pid).map(fields -> fields[START_TIME]).orElse("0") + "\n");
+        DetachedProcess process = DetachedProcess.start(OperatingSystem.current(), builder);
+        Files.writeString(directory.resolve("pid"), process.pid() + " " + process.startTime() + "\n");
     }
 
-    Optional<Running> process() {
+    /** Returns the process, unless it has ended. */
+    Optional<DetachedProcess> process() {
         try {
-            String[] known = Files.readString(directory.resolve("pid")).strip().split(" ", -1);
-            long pid = Long.parseLong(known[0]);
-            return stat(pid)
-                    .filter(fields -> known.length == 2 && fields[START_TIME].equals(known[1]) && !hasEnded(fields))
-                    .map(fields -> new Running(pid, fields[STATE].equals("T"), fields[STATE].equals("Z")));
+            String[] known = Files.readString(directory.resolve("pid")).strip().split(" ", 2);
+            return Optional.of(new DetachedProcess(
+                            OperatingSystem.current(), Long.parseLong(known[0]), known[known.length - 1]))
+                    .filter(process -> process.state() != State.ENDED);
         } catch (IOException | NumberFormatException neverStarted) {
             return Optional.empty();
         }
     }
 
-    /**
-     * The state is that of the first thread. A killed process keeps its sockets and file locks until its last thread
-     * has ended, which can be seconds later.
-     */
-    private static boolean hasEnded(String[] stat) {
-        return stat[STATE].equals("Z") && Integer.parseInt(stat[THREADS]) <= 1;
-    }
-
-    private static Optional<String[]> stat(long pid) {
-        try {
-            String stat = Files.readString(Path.of("/proc/" + pid + "/stat"), StandardCharsets.ISO_8859_1);
-            return Optional.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1));
-        } catch (IOException ended) {
-            return Optional.empty();
-        }
+    State state() {
+        return process().map(DetachedProcess::state).orElse(State.ENDED);
     }
 
     boolean isRunning() {
@@ -197,12 +169,7 @@ record LocalMember(Path directory, boolean isSecure, int clientPort, int peerPor
 
     /** Whether the process runs and isn't frozen. */
     boolean isActive() {
-        return process().filter(running -> !running.isFrozen()).isPresent();
-    }
-
-    /** Sends a signal, such as {@code TERM}, and returns whether the member runs. */
-    boolean signal(String name) throws IOException, InterruptedException {
-        Optional<Running> running = process();
-        return running.isPresent() && ProcessSignals.send(name, running.get().pid());
+        State state = state();
+        return state != State.ENDED && state != State.FROZEN;
     }
 }

@@ -1,6 +1,8 @@
 package dev.pharos.cli.pharos.cluster;
 
 import dev.pharos.wire.internal.GoDuration;
+import dev.pharos.wire.internal.platform.DetachedProcess;
+import dev.pharos.wire.internal.platform.DetachedProcess.State;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,14 +32,12 @@ record MemberProcesses(
         flags.addAll(List.of(ownFlags));
         List<LocalMember> started = new ArrayList<>();
         for (LocalMember member : members) {
-            ClusterCalls.await(
-                    EXIT_TIMEOUT,
-                    () -> member.process().filter(LocalMember.Running::isDying).isEmpty());
-            Optional<LocalMember.Running> process = member.process();
+            ClusterCalls.await(EXIT_TIMEOUT, () -> member.state() != State.DYING);
+            Optional<DetachedProcess> process = member.process();
             if (process.isEmpty()) {
                 member.launch(environment, flags);
                 started.add(member);
-            } else if (process.get().isFrozen()) {
+            } else if (process.get().state() == State.FROZEN) {
                 throw new IllegalStateException(
                         member.name() + " is frozen; run: pharos cluster resume " + member.name());
             } else {
@@ -54,7 +54,7 @@ record MemberProcesses(
                         + "; a majority of the members must be running. See its log: " + member.log());
             }
             out.accept(member.name() + " is serving: process "
-                    + member.process().map(LocalMember.Running::pid).orElse(0L) + ", clients " + member.clientUrl());
+                    + member.process().map(DetachedProcess::pid).orElse(0L) + ", clients " + member.clientUrl());
         }
     }
 
@@ -71,21 +71,24 @@ record MemberProcesses(
     }
 
     void stop(List<LocalMember> members) throws IOException, InterruptedException {
-        // A frozen process handles the signal only when it continues.
-        terminate(members, " is stopped", "TERM", "CONT");
+        for (DetachedProcess process : processesOf(members)) {
+            process.stop();
+        }
+        awaitEnd(members, " is stopped");
     }
 
     void kill(List<LocalMember> members) throws IOException, InterruptedException {
-        terminate(members, " was killed; its data is kept", "KILL");
+        for (DetachedProcess process : processesOf(members)) {
+            process.kill();
+        }
+        awaitEnd(members, " was killed; its data is kept");
     }
 
-    private void terminate(List<LocalMember> members, String result, String... signals)
-            throws IOException, InterruptedException {
-        for (LocalMember member : members) {
-            for (String signal : signals) {
-                member.signal(signal);
-            }
-        }
+    private static List<DetachedProcess> processesOf(List<LocalMember> members) {
+        return members.stream().flatMap(member -> member.process().stream()).toList();
+    }
+
+    private void awaitEnd(List<LocalMember> members, String result) throws IOException, InterruptedException {
         for (LocalMember member : members) {
             if (!ClusterCalls.await(EXIT_TIMEOUT, () -> !member.isRunning())) {
                 throw new IllegalStateException(
@@ -95,9 +98,11 @@ record MemberProcesses(
         }
     }
 
-    void signal(List<LocalMember> members, String signal, String result) throws IOException, InterruptedException {
+    /** Freezes or resumes members. */
+    void changeTo(List<LocalMember> members, State wanted, String result) throws IOException, InterruptedException {
         for (LocalMember member : members) {
-            if (!member.signal(signal)) {
+            Optional<DetachedProcess> process = member.process();
+            if (process.isEmpty() || !process.get().changeTo(wanted)) {
                 throw new IllegalStateException(member.name() + " is not running; use pharos cluster start");
             }
             out.accept(member.name() + " " + result);

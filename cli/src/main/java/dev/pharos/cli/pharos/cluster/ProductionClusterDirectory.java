@@ -10,9 +10,9 @@ import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.formats.internal.ApplicationRole.Preset;
 import dev.pharos.kvstore.auth.PasswordHashes;
 import dev.pharos.kvstore.cluster.ClusterIds;
-import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.runtime.process.CertificateAuthority;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import dev.pharos.wire.internal.tls.PemFiles;
 import dev.pharos.wire.internal.tls.PemFiles.Identity;
 import java.io.IOException;
@@ -264,7 +264,7 @@ record ProductionClusterDirectory(Path root) {
 
     /** Adds all peer certificates of a member to the revocation lists in the members' directories. */
     void revoke(String name) throws IOException {
-        DurableDirectories.createPrivate(ca("revoked"));
+        PlatformFiles.createPrivateDirectories(ca("revoked"));
         for (Path issued : list(issuedTo(name))) {
             DurableFiles.rename(issued, ca("revoked").resolve(issued.getFileName()));
         }
@@ -320,7 +320,7 @@ record ProductionClusterDirectory(Path root) {
     }
 
     private static void write(Path file, String text) throws IOException {
-        DurableDirectories.createPrivate(Objects.requireNonNull(file.getParent()));
+        PlatformFiles.createPrivateDirectories(Objects.requireNonNull(file.getParent()));
         DurableFiles.replacePrivate(file, out -> out.write(text.getBytes(UTF_8)));
     }
 }

@@ -14,12 +14,13 @@ import dev.pharos.raft.storage.disk.StorageException;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.ProgressLine;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -134,13 +135,13 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
                     "",
                     new Remedy("Free some space. A member stops when its disk is full.", "df -h " + disk));
         }
-        String permissions = PosixFilePermissions.toString(Files.getPosixFilePermissions(member));
-        if (!permissions.endsWith("------")) {
+        Optional<String> mode = PlatformFiles.modeIfShared(member);
+        if (mode.isPresent()) {
             diagnosis.add(
                     "data-readable",
                     false,
                     "Other users of this machine can access " + member,
-                    "its permissions are " + permissions,
+                    "its permissions are " + mode.get(),
                     new Remedy(
                             "Restrict access, because it contains all keys and password hashes:",
                             "chmod 700 " + member));

@@ -27,14 +27,12 @@ import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.runtime.text.TerminalText;
 import dev.pharos.wire.internal.GoDuration;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateExpiredException;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +40,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -286,10 +283,8 @@ public final class DoctorCommand implements Command {
     private void write(Path bundle) {
         diagnosis.files.put(
                 "doctor.txt", BuildInfo.current().line() + ", " + Instant.now() + "\n\n" + diagnosis.toText(false));
-        try (ZipOutputStream zip = new ZipOutputStream(Channels.newOutputStream(Files.newByteChannel(
-                bundle,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))))) {
+        try (ZipOutputStream zip =
+                new ZipOutputStream(Channels.newOutputStream(PlatformFiles.createPrivateFile(bundle)))) {
             for (Map.Entry<String, String> file : diagnosis.files.entrySet()) {
                 zip.putNextEntry(new ZipEntry(file.getKey()));
                 zip.write(file.getValue().getBytes(UTF_8));

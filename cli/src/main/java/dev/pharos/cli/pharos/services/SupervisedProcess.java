@@ -3,10 +3,9 @@ package dev.pharos.cli.pharos.services;
 import dev.pharos.cli.frame.ChildProcess;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.runtime.process.ExitException;
-import dev.pharos.runtime.process.ProcessSignals;
 import dev.pharos.runtime.process.ShutdownSignals;
+import dev.pharos.wire.internal.platform.Processes;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
@@ -31,7 +30,7 @@ record SupervisedProcess(RunningCommand runningCommand, RegistrationReporter rep
     void run(List<String> command) throws InterruptedException {
         ShutdownSignals signals = runningCommand.signals();
         Process process = ChildProcess.start(runningCommand, command);
-        SignalForwarder.forwardTo(process.pid());
+        Processes.forwardSignalsTo(process.pid());
         try {
             supervise(process, signals);
             reporter.deregister();
@@ -76,37 +75,6 @@ record SupervisedProcess(RunningCommand runningCommand, RegistrationReporter rep
             return true;
         } catch (IOException notYet) {
             return false;
-        }
-    }
-
-    /**
-     * Forwards SIGHUP, SIGUSR1 and SIGUSR2 to a child process. {@code sun.misc.Signal} is called by reflection, because
-     * javac reports a warning for each direct use that can't be suppressed.
-     */
-    private static final class SignalForwarder {
-        private static final List<String> SIGNALS = List.of("HUP", "USR1", "USR2");
-
-        /** Starts to forward signals. Does nothing if the JVM doesn't support them. */
-        static void forwardTo(long process) {
-            try {
-                Class<?> signal = Class.forName("sun.misc.Signal");
-                Class<?> handler = Class.forName("sun.misc.SignalHandler");
-                for (String name : SIGNALS) {
-                    Object listener = Proxy.newProxyInstance(
-                            SignalForwarder.class.getClassLoader(),
-                            new Class<?>[] {handler},
-                            (self, method, arguments) -> {
-                                ProcessSignals.send(name, process);
-                                return null;
-                            });
-                    signal.getMethod("handle", signal, handler)
-                            .invoke(null, signal.getConstructor(String.class).newInstance(name), listener);
-                }
-            } catch (ReflectiveOperationException elsewhere) {
-                // Not essential: the command still stops with this process.
-                System.getLogger(SignalForwarder.class.getName())
-                        .log(System.Logger.Level.DEBUG, "signals are not forwarded", elsewhere);
-            }
         }
     }
 }

@@ -3,13 +3,12 @@ package dev.pharos.runtime.process;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import dev.pharos.wire.internal.tls.PemFiles;
 import dev.pharos.wire.internal.tls.PemFiles.Identity;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -203,11 +202,7 @@ public record CertificateAuthority(Identity identity) {
 
     private static void replace(Path file, byte[] content) throws IOException {
         Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
-        Files.createDirectories(
-                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        DurableFiles.replace(
-                file,
-                out -> out.write(content),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        PlatformFiles.createPrivateDirectories(directory);
+        DurableFiles.replace(file, out -> out.write(content), PlatformFiles.privateFile());
     }
 }

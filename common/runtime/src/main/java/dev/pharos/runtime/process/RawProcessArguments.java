@@ -1,9 +1,10 @@
 package dev.pharos.runtime.process;
 
 import dev.pharos.runtime.text.ByteText;
-import java.io.IOException;
+import dev.pharos.wire.internal.platform.OperatingSystem;
+import dev.pharos.wire.internal.platform.ProcFileSystem;
 import java.nio.charset.Charset;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -17,16 +18,19 @@ import java.util.Map;
  * again.
  */
 public final class RawProcessArguments {
-    private static final Charset JVM_CHARSET = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
+    /** Windows passes text instead of bytes, so keys and values become UTF-8 there, as with etcd's tools. */
+    private static final Charset JVM_CHARSET = OperatingSystem.isWindows()
+            ? StandardCharsets.UTF_8
+            : Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
 
     /** The encoding for arguments of child processes. Java 17 and older use the default charset. */
     private static final Charset CHILD_CHARSET =
-            Runtime.version().feature() < 18 ? Charset.defaultCharset() : JVM_CHARSET;
+            Runtime.version().feature() < 18 && !OperatingSystem.isWindows() ? Charset.defaultCharset() : JVM_CHARSET;
 
     private RawProcessArguments() {}
 
     public static List<String> arguments(String... arguments) {
-        List<String> all = readStrings("/proc/self/cmdline");
+        List<String> all = ProcFileSystem.commandLine();
         if (all.size() > arguments.length) {
             return List.copyOf(all.subList(all.size() - arguments.length, all.size()));
         }
@@ -38,25 +42,13 @@ public final class RawProcessArguments {
     public static Map<String, String> environment() {
         Map<String, String> environment = new HashMap<>();
         System.getenv().forEach((name, value) -> environment.put(name, ByteText.of(value.getBytes(JVM_CHARSET))));
-        for (String part : readStrings("/proc/self/environ")) {
+        for (String part : ProcFileSystem.environment()) {
             int mark = part.indexOf('=');
             if (mark > 0) {
                 environment.put(part.substring(0, mark), part.substring(mark + 1));
             }
         }
         return environment;
-    }
-
-    private static List<String> readStrings(String file) {
-        try {
-            String text = ByteText.of(Files.readAllBytes(Path.of(file)));
-            // Each string ends with a zero byte, so the last part is not a string.
-            String[] parts = text.split("\0", -1);
-            return Arrays.asList(parts).subList(0, parts.length - 1);
-        } catch (IOException elsewhere) {
-            // Not Linux: fall back to what the JVM decoded.
-            return List.of();
-        }
     }
 
     /** Converts text so that a child process gets the same bytes as argument or variable. */

@@ -1,7 +1,7 @@
 package dev.pharos.wire.internal;
 
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.BufferedOutputStream;
-import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -46,16 +46,7 @@ public final class DurableFiles {
     /** Renames a file or directory, whose content must already be on disk. An existing file is replaced. */
     public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        syncDirectory(to.resolveSibling("."));
-    }
-
-    /** Syncs the entries of a directory to disk. Windows cannot open a directory, and does not need the sync. */
-    public static void syncDirectory(Path directory) throws IOException {
-        if (File.separatorChar == '/') {
-            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
-        }
+        PlatformFiles.syncDirectory(to.resolveSibling("."));
     }
 
     /**
@@ -64,8 +55,11 @@ public final class DurableFiles {
      */
     public static void replacePrivate(Path file, Content content) throws IOException {
         // On POSIX systems, a temporary file is created with the mode 0600.
-        Path temporary =
-                Files.createTempFile(file.toAbsolutePath().resolveSibling("."), "." + file.getFileName(), ".new");
+        Path temporary = Files.createTempFile(
+                file.toAbsolutePath().resolveSibling("."),
+                "." + file.getFileName(),
+                ".new",
+                PlatformFiles.privateFile());
         try {
             try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
                 write(content, channel);

@@ -183,7 +183,11 @@ public final class FileSystemDisk implements Disk {
         return lock;
     }
 
+    /** Java cannot open a directory on Windows, where members run only for development. */
     private static void sync(Path directory) throws IOException {
+        if (directory.getFileSystem().getSeparator().equals("\\")) {
+            return;
+        }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

@@ -7,7 +7,7 @@ import dev.pharos.server.cluster.peer.PeerClient.RemoteCluster;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.wire.internal.CompletionCause;
-import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -188,7 +188,7 @@ public final class OneTimeBootstrap {
         }
         try {
             Files.deleteIfExists(file.get());
-            DurableFiles.syncDirectory(file.get().resolveSibling("."));
+            PlatformFiles.syncDirectory(file.get().resolveSibling("."));
         } catch (IOException failure) {
             throw new ServerStartException(
                     "cannot delete " + file.get() + ", which may be used only once (" + failure

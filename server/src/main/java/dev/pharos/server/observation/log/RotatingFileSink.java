@@ -2,6 +2,7 @@ package dev.pharos.server.observation.log;
 
 import dev.pharos.server.observation.log.LogOptions.LogRotation;
 import dev.pharos.server.observation.log.LogSink.StreamSink;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.Channels;
@@ -9,7 +10,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,7 +66,7 @@ final class RotatingFileSink implements LogSink {
         ByteChannel file = Files.newByteChannel(
                 path,
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
+                PlatformFiles.withMode(permissions));
         return new StreamSink(Channels.newOutputStream(file), true);
     }
 

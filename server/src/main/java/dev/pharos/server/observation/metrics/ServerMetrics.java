@@ -1,12 +1,12 @@
 package dev.pharos.server.observation.metrics;
 
 import dev.pharos.server.config.ServerOptions.HttpOptions.MetricsDetail;
+import dev.pharos.wire.internal.platform.ProcFileSystem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 
 /**
  * All metrics of one server, in one group per subject. Thread-safe.
@@ -46,7 +46,7 @@ public final class ServerMetrics {
         scrapesSucceeded = scrapes.with("200");
         scrapesFailed = scrapes.with("500");
         scrapes.with("503");
-        registry.include(new ProcessMetrics(Path.of("/proc/self")));
+        registry.include(new ProcessMetrics(ProcFileSystem.self()));
         registry.include(new RuntimeMetrics());
         registry.include(new PlaceholderMetrics());
     }

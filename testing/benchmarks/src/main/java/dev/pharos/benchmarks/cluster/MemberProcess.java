@@ -5,7 +5,7 @@ import dev.pharos.benchmarks.load.Endpoint;
 import dev.pharos.benchmarks.load.LoadException;
 import dev.pharos.benchmarks.load.ProcessUsage;
 import dev.pharos.benchmarks.load.RawMethods;
-import dev.pharos.runtime.process.ProcessSignals;
+import dev.pharos.wire.internal.platform.Processes;
 import dev.pharos.wire.proto.etcdserverpb.MaintenanceGrpc;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
@@ -61,7 +61,7 @@ public final class MemberProcess {
     }
 
     public void freeze() throws IOException, InterruptedException {
-        ProcessSignals.send("STOP", process.orElseThrow().pid());
+        Processes.signal("STOP", process.orElseThrow().pid());
     }
 
     void stop() throws InterruptedException {

@@ -15,11 +15,13 @@ public final class Prerequisites {
     /** Debian installs servers here, and leaves the directory out of an ordinary user's search path. */
     private static final String SERVER_PROGRAMS = "/usr/sbin";
 
+    private static final boolean IS_LINUX = "Linux".equals(System.getProperty("os.name"));
+
     private Prerequisites() {}
 
     /**
      * Requires something that can be installed or granted. If it is missing, the test is skipped, or fails if the
-     * environment variable {@code CI} is {@code true}.
+     * environment variable {@code CI} is {@code true} on Linux.
      *
      * @param what completes the sentence "This test needs ..."
      */
@@ -28,7 +30,7 @@ public final class Prerequisites {
             return;
         }
         String message = "This test needs " + what + ".";
-        if (Boolean.parseBoolean(System.getenv("CI"))) {
+        if (Boolean.parseBoolean(System.getenv("CI")) && IS_LINUX) {
             throw new AssertionError(message + " With CI=true, it can't be skipped; add what it needs to .ci/tools.");
         }
         throw new TestAbortedException(message);
@@ -48,6 +50,15 @@ public final class Prerequisites {
                 .or(() -> Optional.of(Path.of(SERVER_PROGRAMS).resolve(name)).filter(Files::isExecutable));
         require(program.isPresent(), "the program " + name);
         return program.orElseThrow();
+    }
+
+    /**
+     * Skips a test on other systems than Linux. A whole test class declares that with {@code @EnabledOnOs} instead.
+     *
+     * @param what completes the sentence "This test needs Linux for ..."
+     */
+    public static void linux(String what) {
+        appliesOnlyIf(IS_LINUX, "This test needs Linux for " + what + ".");
     }
 
     /**

@@ -158,6 +158,18 @@ class ArchitectureRulesTest {
         assertBroken(ArchitectureRules.of(TIDY), TIDY).hasMessageContaining("has no Javadoc");
     }
 
+    @Test
+    void code_for_one_operating_system_is_allowed_only_in_the_package_platform() throws IOException {
+        String code = "class A { Object a = Path.of(\"/proc/self\"), b = List.of(\"setsid\"); PosixFileAttributes c; }";
+        write("low/A.java", code);
+        write("platform/B.java", code);
+
+        assertBroken(ArchitectureRules.of(TIDY), TIDY)
+                .hasMessageContainingAll(
+                        "A.java uses \"/proc", "A.java uses \"setsid", "A.java uses PosixFileAttributes")
+                .hasMessageNotContaining("B.java uses");
+    }
+
     private AbstractThrowableAssert<?, ?> assertBroken(ArchitectureRules rules, PackageMap map) {
         return assertThatThrownBy(() -> rules.check(module(map))).isInstanceOf(AssertionError.class);
     }

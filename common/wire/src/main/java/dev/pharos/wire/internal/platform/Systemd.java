@@ -1,6 +1,7 @@
-package dev.pharos.runtime.process;
+package dev.pharos.wire.internal.platform;
 
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Notifies systemd through {@code systemd-notify}, so a unit with {@code Type=notify} needs {@code NotifyAccess=all}.
@@ -17,6 +18,17 @@ public final class Systemd {
                 System.getLogger(Systemd.class.getName())
                         .log(System.Logger.Level.WARNING, "cannot notify systemd of startup: " + failure.getMessage());
             }
+        }
+    }
+
+    /** Sends a state such as {@code READY=1} to a socket, and waits briefly for the result. */
+    public static void notifyAndWait(String state, String socket) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder("systemd-notify", state).inheritIO();
+        builder.environment().put("NOTIFY_SOCKET", socket);
+        Process sender = builder.start();
+        // The program also waits for a confirmation, which only a recent systemd sends.
+        if (sender.waitFor(2, TimeUnit.SECONDS) && sender.exitValue() != 0) {
+            throw new IOException("systemd-notify has ended with the status " + sender.exitValue());
         }
     }
 }

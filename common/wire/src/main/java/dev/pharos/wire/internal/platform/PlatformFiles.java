@@ -1,0 +1,143 @@
+package dev.pharos.wire.internal.platform;
+
+import com.google.common.collect.Sets;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.AclEntry;
+import java.nio.file.attribute.AclEntryFlag;
+import java.nio.file.attribute.AclEntryPermission;
+import java.nio.file.attribute.AclEntryType;
+import java.nio.file.attribute.AclFileAttributeView;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Creates files that only their owner can read, and syncs directories. */
+public final class PlatformFiles {
+    private PlatformFiles() {}
+
+    /** Returns the attributes with which a new file is private. */
+    public static FileAttribute<?>[] privateFile() {
+        return OperatingSystem.isWindows() ? ownerOnly() : withMode("rw-------");
+    }
+
+    /** Returns the attributes with which a new directory is private, and on Windows also its later content. */
+    public static FileAttribute<?>[] privateDirectory() {
+        return OperatingSystem.isWindows()
+                ? ownerOnly(AclEntryFlag.FILE_INHERIT, AclEntryFlag.DIRECTORY_INHERIT)
+                : withMode("rwx------");
+    }
+
+    /** Returns the attributes for a mode such as {@code rw-r--r--}. Windows distinguishes only private files. */
+    public static FileAttribute<?>[] withMode(String mode) {
+        if (OperatingSystem.isWindows()) {
+            return mode.endsWith("------") ? ownerOnly() : new FileAttribute<?>[0];
+        }
+        return new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))};
+    }
+
+    private static FileAttribute<?>[] ownerOnly(AclEntryFlag... flags) {
+        return WindowsUser.CURRENT.stream()
+                .map(user -> AclEntry.newBuilder()
+                        .setType(AclEntryType.ALLOW)
+                        .setPrincipal(user)
+                        .setPermissions(EnumSet.allOf(AclEntryPermission.class))
+                        .setFlags(flags)
+                        .build())
+                .map(entry -> new InitialAttribute("acl:acl", List.of(entry)))
+                .toArray(FileAttribute<?>[]::new);
+    }
+
+    private record InitialAttribute(String name, Object value) implements FileAttribute<Object> {}
+
+    /** Loaded only on Windows, where the lookup may ask a domain controller. */
+    private static final class WindowsUser {
+        static final Optional<UserPrincipal> CURRENT = find();
+
+        /** The property {@code user.name} lacks the domain, and names the machine for the accounts of services. */
+        private static Optional<UserPrincipal> find() {
+            String name = ProcessHandle.current().info().user().orElseGet(() -> System.getProperty("user.name"));
+            try {
+                return Optional.of(
+                        FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(name));
+            } catch (IOException unknown) {
+                System.getLogger(PlatformFiles.class.getName())
+                        .log(
+                                System.Logger.Level.WARNING,
+                                "cannot find the account {0}, so files with secrets get the access rights of their directory",
+                                name);
+                return Optional.empty();
+            }
+        }
+    }
+
+    /** Creates a directory and its missing parents, with access for the owner only. */
+    public static void createPrivateDirectories(Path directory) throws IOException {
+        Files.createDirectories(directory, privateDirectory());
+    }
+
+    /** Creates a private file, and fails if the file exists. */
+    public static FileChannel createPrivateFile(Path file) throws IOException {
+        return FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), privateFile());
+    }
+
+    /** Returns the mode of a file if other users have access to it. Empty on Windows, which has no modes. */
+    public static Optional<String> modeIfShared(Path file) throws IOException {
+        return OperatingSystem.isWindows()
+                ? Optional.empty()
+                : Optional.of(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                        .filter(mode -> !mode.endsWith("------"));
+    }
+
+    /**
+     * Gives a file the owner, the group and the permissions of the file that it will replace. It does not follow a
+     * link at the target, which another user may have put there.
+     *
+     * @param allowed the permissions that may be copied, such as {@code rw-r-----}; ignored on Windows
+     */
+    public static void copyAccess(Path from, Path to, String allowed) throws IOException {
+        if (OperatingSystem.isWindows()) {
+            Files.getFileAttributeView(to, AclFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                    .setAcl(Files.getFileAttributeView(from, AclFileAttributeView.class)
+                            .getAcl());
+            return;
+        }
+        PosixFileAttributeView target =
+                Files.getFileAttributeView(to, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        PosixFileAttributes before = Files.readAttributes(from, PosixFileAttributes.class);
+        PosixFileAttributes now = target.readAttributes();
+        if (!now.group().equals(before.group())) {
+            target.setGroup(before.group());
+        }
+        if (!now.owner().equals(before.owner())) {
+            target.setOwner(before.owner());
+        }
+        target.setPermissions(Sets.intersection(before.permissions(), PosixFilePermissions.fromString(allowed)));
+    }
+
+    /** Makes the content of a file durable that another API has written. Windows syncs only a writable handle. */
+    public static void syncFile(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(
+                file, OperatingSystem.isWindows() ? StandardOpenOption.WRITE : StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    /** Makes the names in a directory durable. Does nothing on Windows, where Java cannot open a directory. */
+    public static void syncDirectory(Path directory) throws IOException {
+        if (!OperatingSystem.isWindows()) {
+            syncFile(directory);
+        }
+    }
+}
