@@ -52,7 +52,7 @@ public final class WorkDirectory implements AutoCloseable {
             if (Files.getOwner(other, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(path))) {
                 try (FileChannel file = FileChannel.open(other.resolve("lock"), StandardOpenOption.WRITE)) {
                     if (file.tryLock() != null) {
-                        DurableDirectories.remove(other);
+                        remove(other, file);
                     }
                 }
             }
@@ -68,8 +68,19 @@ public final class WorkDirectory implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (lock) {
-            DurableDirectories.remove(path);
+        remove(path, lock);
+    }
+
+    /** Windows cannot delete a directory while a file in it is open, so the lock file goes last. */
+    private static void remove(Path directory, FileChannel lock) throws IOException {
+        Path lockFile = directory.resolve("lock");
+        try (lock;
+                DirectoryStream<Path> entries = Files.newDirectoryStream(directory, entry -> !entry.equals(lockFile))) {
+            for (Path entry : entries) {
+                DurableDirectories.remove(entry);
+            }
         }
+        Files.deleteIfExists(lockFile);
+        Files.deleteIfExists(directory);
     }
 }
