@@ -16,7 +16,6 @@ set "PHAROS_JAVA_OPTS="
 
 :run
 call "%~dp0libexec\launch.cmd" "%pharos_name%"
-if errorlevel 2 call "%~dp0libexec\launch.cmd" cli
 if errorlevel 1 exit /b 1
 %pharos_java% %*
 exit /b %errorlevel%

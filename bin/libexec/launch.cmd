@@ -4,12 +4,8 @@ rem with the name of a program in the file "programs". Unlike the shell scripts,
 
 for %%d in ("%~dp0..\..") do set "pharos_root=%%~fd"
 set "pharos_main="
-for /f "usebackq eol=# tokens=1-4,*" %%a in ("%~dp0programs") do if "%%a"=="%~1" (
-    set "pharos_module=%%b"
-    set "pharos_main=%%c"
-    set "pharos_option_files=%%e"
-)
-if not defined pharos_main exit /b 2
+call :find_program %1
+if not defined pharos_main call :find_program cli
 
 rem Without this variable, a java.exe in the current directory would run.
 set "NoDefaultCurrentDirectoryInExePath=1"
@@ -34,7 +30,7 @@ java.exe -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "%~dp0BuildSourceTree.java" "%
 if errorlevel 1 exit /b 1
 :choose_jar
 set "pharos_jar="
-for %%j in ("%pharos_lib%\pharos-%pharos_module%-*.jar") do set "pharos_jar=%%~fj"
+for /f "delims=" %%j in ('dir /b "%pharos_lib%\pharos-%pharos_module%-*.jar"') do set "pharos_jar=%pharos_lib%\%%j"
 if defined pharos_jar goto choose_options
 echo %pharos_tool%: cannot find pharos-%pharos_module%-*.jar: unpack the distribution again 1>&2
 exit /b 1
@@ -46,6 +42,17 @@ for %%f in (jvm %pharos_option_files%) do call :add_options %%f
 if "%pharos_module%"=="server" call :add_heap
 set pharos_java=%pharos_java% %PHAROS_JAVA_OPTS% -cp "%pharos_jar%" %pharos_main%
 exit /b 0
+
+:find_program
+set "pharos_programs=%pharos_root%\bin\libexec\programs"
+for /f "usebackq eol=# tokens=1-4,*" %%a in ("%pharos_programs%") do if "%%a"=="%~1" call :choose_program %%b %%c "%%e"
+exit /b
+
+:choose_program
+set "pharos_module=%1"
+set "pharos_main=%2"
+set "pharos_option_files=%~3"
+exit /b
 
 :add_options
 set pharos_java=%pharos_java% "@%pharos_root%\bin\libexec\%1.options"
