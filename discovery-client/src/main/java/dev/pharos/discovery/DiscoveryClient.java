@@ -45,7 +45,7 @@ import java.util.regex.Pattern;
  *
  * <pre>{@code
  * try (DiscoveryClient discovery = DiscoveryClient.connect("http://a:2379");
- *         Registration registration = discovery.register("orders", Duration.ofSeconds(10))) {
+ *         Registration registration = discovery.register("orders", 8080, Duration.ofSeconds(10))) {
  *     discovery.service("payments").pick().ifPresent(pick -> call(pick.instance().address()));
  * }
  * }</pre>
