@@ -7,8 +7,8 @@ import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.runtime.process.CertificateAuthority;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
-import dev.pharos.runtime.text.TerminalText;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -220,22 +220,27 @@ final class ClusterDirectory {
                 : Map.of();
     }
 
-    /** The file that sets the variables of clients. A secure cluster has it once authentication is enabled. */
-    Path variables() {
-        return root.resolve("env");
+    /** Returns whether the scripts exist that set the variables of clients; in a secure cluster, once it has users. */
+    boolean hasVariables() {
+        return Files.exists(variables(Shell.ofThisSystem().get(0)));
+    }
+
+    Path variables(Shell shell) {
+        return shell.script(root.resolve("env"));
     }
 
     void saveVariables() throws IOException {
-        Map<String, String> flags = new TreeMap<>(clientFlags());
-        flags.put("endpoints", endpoints());
+        Map<String, String> variables = new TreeMap<>();
+        clientFlags().forEach((flag, value) -> variables.put(CommonFlags.variable(flag), value));
+        variables.put(CommonFlags.variable("endpoints"), endpoints());
         // A credentials file would take precedence, and send the commands to another cluster.
-        Files.write(
-                variables(),
-                Stream.concat(
-                                flags.entrySet().stream()
-                                        .map(flag -> "export " + CommonFlags.variable(flag.getKey()) + "="
-                                                + TerminalText.shellWord(flag.getValue())),
-                                Stream.of("export " + CredentialsFile.VARIABLE + "="))
-                        .toList());
+        variables.put(CredentialsFile.VARIABLE, "");
+        for (Shell shell : Shell.ofThisSystem()) {
+            Files.write(
+                    variables(shell),
+                    variables.entrySet().stream()
+                            .map(variable -> shell.assignment(variable.getKey(), variable.getValue()))
+                            .toList());
+        }
     }
 }

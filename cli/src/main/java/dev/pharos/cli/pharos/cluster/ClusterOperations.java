@@ -18,6 +18,7 @@ import dev.pharos.recovery.backup.RestorePlan;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.TerminalText;
+import dev.pharos.wire.internal.platform.Shell;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,7 +109,7 @@ final class ClusterOperations implements AutoCloseable {
         }
         List<LocalMember> members = named(names);
         processes.start(members);
-        if (directory.isSecure() && (asksForSecurity || !Files.exists(directory.variables()))) {
+        if (directory.isSecure() && (asksForSecurity || !directory.hasVariables())) {
             calls.enableAuth(members.get(0).clientUrl(), directory.rootPassword());
             report("TLS and authentication are enabled. The password of the user root is in "
                     + directory.rootPassword());
@@ -116,8 +117,10 @@ final class ClusterOperations implements AutoCloseable {
         directory.saveVariables();
         if (names.isEmpty()) {
             report("The web console is at " + members.get(0).clientUrl() + "/ui/");
-            report("To point etcdctl and the other clients at this cluster, run: . "
-                    + TerminalText.shellWord(directory.variables().toString()));
+            report("To point etcdctl and the other clients at this cluster, run: "
+                    + Shell.ofThisSystem().stream()
+                            .map(shell -> shell.source(directory.variables(shell)))
+                            .collect(Collectors.joining(System.lineSeparator() + "In PowerShell, run: ")));
         }
     }
 

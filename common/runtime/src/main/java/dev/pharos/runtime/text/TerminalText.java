@@ -1,5 +1,6 @@
 package dev.pharos.runtime.text;
 
+import dev.pharos.wire.internal.platform.Shell;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -30,11 +31,11 @@ public final class TerminalText {
     }
 
     /**
-     * Quotes a word for a POSIX shell if necessary. Operators paste commands, so a name must not be able to inject a
+     * Quotes a word for the shell if necessary. Operators paste commands, so a name must not be able to inject a
      * command.
      */
     public static String shellWord(String word) {
-        return word.matches("[\\w./:@][\\w./:@,=+-]*") ? word : "'" + word.replace("'", "'\\''") + "'";
+        return Shell.ofThisSystem().get(0).word(word);
     }
 
     /** Escapes the control characters that JSON allows in strings, which leaves the value of the JSON unchanged. */

@@ -54,6 +54,13 @@ final class PlatformTest {
     }
 
     @Test
+    void a_word_cannot_inject_a_command_into_any_shell() {
+        assertThat(Shell.POSIX.word("it's; rm")).isEqualTo("'it'\\''s; rm'");
+        assertThat(Shell.COMMAND_PROMPT.word("C:\\work\\env.cmd")).isEqualTo("C:\\work\\env.cmd");
+        assertThat(Shell.POWERSHELL.word("a\" & del %X% $(b)")).isEqualTo("\"a? & del ?X? ?(b)\"");
+    }
+
+    @Test
     void netstat_is_understood_in_any_language() throws IOException {
         String output = """
                 Aktive Verbindungen

@@ -1,0 +1,54 @@
+package dev.pharos.wire.internal.platform;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** The syntax of the shells into which users paste the commands that Pharos prints. */
+public enum Shell {
+    POSIX(""),
+    COMMAND_PROMPT(".cmd"),
+    POWERSHELL(".ps1");
+
+    private final String extension;
+
+    Shell(String extension) {
+        this.extension = extension;
+    }
+
+    /** Returns the shells of this system. A program cannot tell which of them has started it. */
+    public static List<Shell> ofThisSystem() {
+        return OperatingSystem.isWindows() ? List.of(COMMAND_PROMPT, POWERSHELL) : List.of(POSIX);
+    }
+
+    /**
+     * Quotes a word if necessary, so that it cannot inject a command. Both shells of Windows get the same result, in
+     * which a question mark replaces each character that one of them would expand between double quotes.
+     */
+    public String word(String word) {
+        if (this == POSIX) {
+            return word.matches("[\\w./:@][\\w./:@,=+-]*") ? word : "'" + word.replace("'", "'\\''") + "'";
+        }
+        return word.matches("[\\w./:\\\\][\\w./:\\\\-]*")
+                ? word
+                : '"' + word.replaceAll("[\"\u201c-\u201e$`%!\\p{Cc}]", "?").replaceAll("(\\\\+)$", "$1$1") + '"';
+    }
+
+    /** Returns the line of a script that sets an environment variable, or clears it if the value is empty. */
+    public String assignment(String name, String value) {
+        return switch (this) {
+            case POSIX -> "export " + name + "=" + (value.isEmpty() ? "" : word(value));
+            case COMMAND_PROMPT -> "@set \"" + name + "=" + value.replace("%", "%%") + "\"";
+            case POWERSHELL -> "$env:" + name + " = '" + value.replace("'", "''") + "'";
+        };
+    }
+
+    /** Adds this shell's extension to the name of a script. */
+    public Path script(Path file) {
+        return file.resolveSibling(file.getFileName() + extension);
+    }
+
+    /** Returns the command that runs a script in the current shell. */
+    public String source(Path script) {
+        return (this == COMMAND_PROMPT ? "call " : ". ") + word(script.toString());
+    }
+}
