@@ -36,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
@@ -462,6 +464,7 @@ final class LinkTest {
     @Test
     @Tag("long")
     @Tag("etcd")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses a POSIX shell")
     void it_imports_from_etcd_over_tls_with_a_user_that_only_reads() throws Exception {
         EtcdProcess.requireInstalled();
         TestCertificate certificate = TestCertificate.create(folder, "etcd");

@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
@@ -20,6 +22,7 @@ import org.xbill.DNS.Type;
 
 /** Compares the agent with Consul, and lets glibc ask it. */
 @Timeout(240)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses a POSIX shell")
 class OtherResolversTest {
     /** Id, address, port, tags and whether it passes its check. */
     private static final List<List<String>> INSTANCES = List.of(

@@ -9,6 +9,7 @@ import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.testservers.ServerProcesses;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
@@ -164,6 +165,7 @@ final class TestSite implements AutoCloseable {
     }
 
     private void replace(Path from, Path to) throws IOException, InterruptedException {
+        Prerequisites.linux("its shell");
         forAllMembers(stop);
         assertThat(TestAgent.run("sh", "-c", "rm -rf \"$1\" && cp -a \"$0\" \"$1\"", from.toString(), to.toString()))
                 .isEmpty();

@@ -40,6 +40,8 @@ import java.util.concurrent.CountDownLatch;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pharos apps} and the entry point, with Pharos and with etcd. */
@@ -93,6 +95,7 @@ final class AppsCommandsTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses POSIX permissions or links")
     void an_application_reaches_only_its_own_keys() throws Exception {
         Kv shop = add("shop", " --calls stock").client().kv();
 
@@ -131,6 +134,7 @@ final class AppsCommandsTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses POSIX permissions or links")
     void a_rotation_keeps_locks_and_watches_and_then_revokes_the_old_credentials() throws Exception {
         Pharos billing = add("billing", "");
         Path old = Files.copy(fileOf("billing"), folder.resolve("old"));

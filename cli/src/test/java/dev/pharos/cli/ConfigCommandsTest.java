@@ -36,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pharos config}, with programs that follow the configuration. */
@@ -101,6 +103,7 @@ final class ConfigCommandsTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses POSIX permissions or links")
     void a_push_checks_shows_asks_and_leaves_single_keys() throws Exception {
         client.kv().put("config/orders/password", "by hand");
         client.kv().put("config/orders/application-old.yml", "a: 1");
@@ -230,6 +233,7 @@ final class ConfigCommandsTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses POSIX permissions or links")
     void a_pull_writes_nothing_outside_its_directory_and_asks_before_it_overwrites() throws Exception {
         client.kv().put("config/../application.yml", "a: 1");
         client.kv().put("config/" + folder.resolve("escape.yml"), "a: 1");

@@ -22,11 +22,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code watch} and {@code register} as processes: their output, signals, and supervised programs. */
 @Timeout(180)
 @Tag("long")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses a POSIX shell")
 final class RegisterProcessTest {
     private static final long TIMEOUT_SECONDS = 60;
     /** Prints the signals that it receives, and ends with exit code 7. */

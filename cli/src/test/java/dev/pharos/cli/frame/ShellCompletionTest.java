@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the completion scripts in the shells that are installed. */
 @Timeout(120)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses a POSIX shell")
 final class ShellCompletionTest {
     private static final List<String> PROGRAMS = List.of("etcdctl", "etcdutl");
 

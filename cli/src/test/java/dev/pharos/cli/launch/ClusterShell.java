@@ -9,6 +9,7 @@ import dev.pharos.cli.pharos.PharosProgram;
 import dev.pharos.client.Client;
 import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,6 +61,7 @@ final class ClusterShell implements AutoCloseable {
 
     /** @param startsMember the lines of a shell that stand in for the server */
     static ClusterShell with(Path root, String startsMember) throws IOException {
+        Prerequisites.linux("its shell and /proc");
         Files.createDirectories(root.resolve("scratch"));
         Launcher.program(
                 root.resolve("bin/pharos"),

@@ -3,6 +3,7 @@ package dev.pharos.cli.launch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.testkit.jvm.TestJvm;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ final class Launcher {
 
     static Started start(Path script, Path folder, Map<String, String> environment, String... arguments)
             throws IOException {
+        Prerequisites.linux("the shell scripts");
         List<String> command = new ArrayList<>(List.of(script.toString()));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
@@ -57,6 +59,7 @@ final class Launcher {
     }
 
     static Path program(Path file, String text) throws IOException {
+        Prerequisites.linux("the shell scripts");
         Files.createDirectories(file.getParent());
         Files.writeString(file, "#!/bin/sh\n" + text);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));

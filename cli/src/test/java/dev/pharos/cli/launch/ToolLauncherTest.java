@@ -11,6 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the launch scripts of the three tools with an empty environment, a temporary installation and a fake Java. */
 @Timeout(120)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses a POSIX shell")
 final class ToolLauncherTest {
     @TempDir
     private Path directory;

@@ -26,10 +26,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code etcdctl} as a process: binary arguments, exit codes, signals, child processes. */
 @Timeout(300)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses a POSIX shell")
 final class EtcdctlProcessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

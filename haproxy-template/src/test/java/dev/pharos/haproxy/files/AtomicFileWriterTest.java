@@ -11,6 +11,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class AtomicFileWriterTest {
@@ -18,6 +20,7 @@ final class AtomicFileWriterTest {
     private Path folder;
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses POSIX permissions or links")
     void a_file_keeps_its_mode_and_a_link_stays_a_link() throws IOException {
         Path real = Files.writeString(folder.resolve("real"), "old");
         Files.setPosixFilePermissions(real, PosixFilePermissions.fromString("rw-r-----"));

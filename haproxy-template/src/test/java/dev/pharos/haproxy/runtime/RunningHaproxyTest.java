@@ -22,10 +22,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses the installed HAProxy. */
 @Tag("long")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses a POSIX shell")
 final class RunningHaproxyTest {
     private static final String BACKEND = "backend app\n    default-server check inter 200ms\n";
 

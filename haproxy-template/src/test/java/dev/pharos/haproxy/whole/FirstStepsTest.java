@@ -27,11 +27,14 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows {@code docs/use/haproxy.md} like a new user. */
 @Timeout(300)
 @Tag("long")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses a POSIX shell")
 final class FirstStepsTest {
     private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "..", "docs", "use", "haproxy.md");
 

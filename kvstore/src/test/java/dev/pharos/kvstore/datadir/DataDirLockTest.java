@@ -20,6 +20,8 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
@@ -41,6 +43,7 @@ class DataDirLockTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses POSIX permissions or links")
     void directories_are_created_for_their_owner_only() throws IOException {
         claim(Duration.ZERO).close();
         for (Path made : new Path[] {dir.root(), dir.member()}) {
@@ -50,6 +53,7 @@ class DataDirLockTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses POSIX permissions or links")
     void open_permissions_are_kept_with_a_warning() throws IOException {
         Files.createDirectories(dir.root());
         Files.setPosixFilePermissions(dir.root(), PosixFilePermissions.fromString("rwxr-x---"));

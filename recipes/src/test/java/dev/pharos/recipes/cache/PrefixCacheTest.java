@@ -25,6 +25,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 @Timeout(120)
 final class PrefixCacheTest extends OwnServerTestBase {
@@ -165,6 +167,7 @@ final class PrefixCacheTest extends OwnServerTestBase {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses POSIX permissions or links")
     void only_its_owner_can_read_the_file_also_after_an_update() throws IOException {
         Path file = folder.resolve("cache");
         client.kv().put("a/1", "x");

@@ -1,5 +1,6 @@
 package dev.pharos.server.chaos;
 
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -51,6 +52,7 @@ public record ProcessResources(
     }
 
     private static List<Path> list(TestServerProcess server, String folder) {
+        Prerequisites.linux("/proc");
         try (Stream<Path> entries = Files.list(Path.of("/proc/" + server.pid() + "/" + folder))) {
             return entries.toList();
         } catch (IOException ended) {

@@ -2,6 +2,7 @@ package dev.pharos.server.chaos;
 
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.testkit.process.Signals;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -292,6 +293,7 @@ public final class TestServerProcess implements MemberProcess {
 
     /** Returns the resident memory of the process, which includes the heap. */
     public long residentBytes() {
+        Prerequisites.linux("/proc");
         try (Stream<String> status = Files.lines(Path.of("/proc/" + process.pid() + "/status"))) {
             return status.filter(line -> line.startsWith("VmRSS:"))
                     .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024)

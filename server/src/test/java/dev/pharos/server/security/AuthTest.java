@@ -35,6 +35,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tokens, certificates, revocations and the audit log on running members. */
@@ -259,6 +261,7 @@ class AuthTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses POSIX permissions or links")
     void the_audit_log_records_who_did_what_without_values_and_secrets() throws Exception {
         Path file = folder.resolve("audit.log");
         UserClient app = start(1, "--audit-log=" + file);

@@ -7,6 +7,7 @@ import dev.pharos.server.chaos.ProcessResources;
 import dev.pharos.server.chaos.WireBytes;
 import dev.pharos.server.hostile.ServiceQuality;
 import dev.pharos.testkit.selection.Campaigns;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.Socket;
@@ -199,6 +200,7 @@ class TlsConnectionsTest {
 
     /** Java's priorities have no effect on Linux. */
     private static void lowerPriority() {
+        Prerequisites.linux("the priorities of threads");
         try {
             String thread =
                     Path.of("/proc/thread-self").toRealPath().getFileName().toString();

@@ -64,6 +64,7 @@ enum V2Tool {
             Prerequisites.program(INSTALLED.toString());
         }
         String program = this == OURS ? TestJvm.shellCommand(EtcdctlMain.class.getName()) : INSTALLED.toString();
+        Prerequisites.linux("its shell");
         // Java can't pass arbitrary bytes as arguments, so printf makes the line from octal escapes.
         StringBuilder escaped = new StringBuilder();
         line.chars().forEach(next -> escaped.append('\\').append(Integer.toOctalString(next)));

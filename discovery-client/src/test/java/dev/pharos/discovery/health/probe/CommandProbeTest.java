@@ -10,9 +10,12 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses a POSIX shell")
 final class CommandProbeTest {
     private static ProbeResult run(String script) throws Exception {
         return CommandProbe.of("sh", "-c", script).check();

@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class FileSystemDiskTest {
@@ -21,6 +23,7 @@ class FileSystemDiskTest {
     Path root;
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses POSIX permissions or links")
     void folder_and_files_are_for_their_owner_only() throws IOException {
         Path folder = root.resolve("a/b");
         FileSystemDisk disk = FileSystemDisk.at(folder);

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -56,6 +58,7 @@ class V2ApiTest {
 
     @Test
     @Tag("long")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses a POSIX shell")
     void the_curl_commands_of_the_guide_print_what_it_shows() throws Exception {
         Prerequisites.program("/usr/bin/curl");
         V2Client v2 = start(1);

@@ -1,5 +1,6 @@
 package dev.pharos.testkit.network;
 
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ final class PeerIdentifier {
     private final Map<String, LongSupplier> processes = new ConcurrentHashMap<>();
 
     void know(String member, LongSupplier pid) {
+        Prerequisites.linux("/proc");
         processes.put(member, pid);
     }
 

@@ -1,5 +1,6 @@
 package dev.pharos.testkit.process;
 
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -18,6 +19,7 @@ public final class Signals {
 
     /** Sends a signal to the process with this id. A shell does it, because minimal systems lack {@code /bin/kill}. */
     public static void send(String signal, long pid) {
+        Prerequisites.linux("signals");
         try {
             Process kill = new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + pid).start();
             if (kill.onExit().join().exitValue() != 0) {
