@@ -32,3 +32,41 @@ jobs:
         with:
           name: test-reports
           path: "**/target/surefire-reports"
+
+  platforms:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {os: windows-latest, shell: cmd, bin: "call bin\\"}
+          - {os: macos-latest, shell: bash, bin: "bin/"}
+          - {os: ubuntu-24.04-arm, shell: bash, bin: "bin/"}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    defaults:
+      run:
+        shell: ${{ matrix.shell }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "17"
+          cache: maven
+      - name: Build from the launcher, and keep a write across a kill
+        env:
+          ETCDCTL_ENDPOINTS: http://127.0.0.1:23790
+        run: >-
+          ${{ matrix.bin }}pharos cluster start &&
+          ${{ matrix.bin }}etcdctl put greeting hello &&
+          ${{ matrix.bin }}pharos cluster kill m1 m2 m3 &&
+          ${{ matrix.bin }}pharos cluster start &&
+          ${{ matrix.bin }}etcdctl get greeting > greeting.txt &&
+          git grep --no-index hello greeting.txt &&
+          ${{ matrix.bin }}pharos cluster stop
+      - run: mvn -B -ntp -Pdesktop verify
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports-${{ matrix.os }}
+          path: "**/target/surefire-reports"
