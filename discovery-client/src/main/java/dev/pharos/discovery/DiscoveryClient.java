@@ -163,6 +163,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
      * If the application listens on several ports, pass the port explicitly.
      *
      * @param ttl how long the instance stays registered after a crash, in whole seconds
+     * @throws IllegalStateException if this system does not reveal the ports of the application
      */
     public Registration register(String service, Duration ttl) {
         return register(RegistrationRequest.of(service).withTtl(ttl));
