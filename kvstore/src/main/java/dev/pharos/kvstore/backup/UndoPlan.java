@@ -153,20 +153,25 @@ public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change
                 .forEach(key -> steps.accept(new Step(Action.STAYS_DELETED, key, NONE, NONE)));
     }
 
-    /** Once a recipe has used a key again, only raising a counter that has started from zero is safe. */
+    /**
+     * Content is never deleted, and a counter never lowered. Once a recipe has used a key again, only raising a counter
+     * is safe. A segment without its messages would lead consumers away from the segment of the running publishers.
+     */
     private boolean mayRevertContent(ByteString key, KeyValue old, KeyValue current) {
-        return change.content().contains(key)
-                && (!change.isWrittenLater().test(key)
-                        || (RecipeKeys.isOwnedCounter(key.toStringUtf8()) && isLower(current, old)));
+        String name = key.toStringUtf8();
+        if (!change.content().contains(key) || !exists(old) || RecipeKeys.isSegment(name)) {
+            return false;
+        }
+        return change.isWrittenLater().test(key)
+                ? RecipeKeys.isOwnedCounter(name) && isLower(current, old)
+                : !exists(current) || !isLower(old, current);
     }
 
-    /** Outside the prefix of an application, only its many writes show that a growing number is a counter or an offset. */
+    /** Under a name that the application chose, only its many writes show that a growing number is a counter or an offset. */
     private static boolean looksLikeCounter(KeyValue old, KeyValue current) {
         long writes =
                 current.getVersion() - (old.getCreateRevision() == current.getCreateRevision() ? old.getVersion() : 0);
-        return writes >= MIN_WRITES_OF_COUNTER
-                && isLower(old, current)
-                && !RecipeKeys.hasOwner(current.getKey().toStringUtf8());
+        return writes >= MIN_WRITES_OF_COUNTER && isLower(old, current);
     }
 
     /** Returns whether both values are integers, and the first is lower. A missing key counts as zero. */

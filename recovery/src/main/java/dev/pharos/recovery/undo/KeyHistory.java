@@ -153,6 +153,10 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
             throw ExitException.error(
                     "revision " + revisions + " changed no key with this prefix; to list the changes, omit --revision");
         }
+        if (change.hasBookkeeping) {
+            throw ExitException.error("revision " + revisions + " is ordinary traffic of locks, queues, counters or"
+                    + " registrations; to list the changes, omit --revision");
+        }
         if (!acceptsTraffic) {
             throw ExitException.error(
                     "revision " + revisions + " looks like ordinary traffic of locks, queues, counters or"
@@ -163,12 +167,26 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
                 change.traffic::contains, change.writtenLater::contains, Set.of(), change.traffic, false));
     }
 
+    /** Returns the keys that were written or deleted after a revision, as far as the history is not compacted. */
+    public Set<ByteString> keysWrittenAfter(long revision) throws InterruptedException {
+        Set<ByteString> keys = new HashSet<>();
+        Consumer<Event> collect = event -> keys.add(event.getKv().getKey());
+        OptionalLong from = OptionalLong.of(revision);
+        while (from.isPresent()) {
+            from = read(from.getAsLong(), collect, collect);
+        }
+        return keys;
+    }
+
     /** Collects the keys of some revisions, and what happened to them later. */
     private static final class ChangeCollector {
         final Set<ByteString> changed = new HashSet<>();
         final Set<ByteString> writtenLater = new HashSet<>();
         final Set<ByteString> deleted = new HashSet<>();
         final Set<ByteString> traffic = new HashSet<>();
+
+        /** A claim or a receipt proves that a recipe made the change. */
+        boolean hasBookkeeping;
 
         private final Set<ByteString> writtenBetween = new HashSet<>();
         private final Revisions revisions;
@@ -199,6 +217,7 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
             addOther(event);
             if (revisions.contains(event.getKv().getModRevision())) {
                 traffic.add(event.getKv().getKey());
+                hasBookkeeping |= roleOf(event) == Role.BOOKKEEPING;
             }
         }
 
@@ -237,7 +256,7 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
             }
             boolean isDeletion = event.getType() == Event.EventType.DELETE;
             detector.add(event.getKv().getKey().toStringUtf8(), isDeletion);
-            Role role = UndoPlan.roleOf(isDeletion && event.hasPrevKv() ? event.getPrevKv() : event.getKv());
+            Role role = roleOf(event);
             if (role == Role.CONTENT && isDeletion) {
                 deletedContent.add(event.toBuilder()
                         .setPrevKv(event.getPrevKv().toBuilder().clearValue())
@@ -252,6 +271,11 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
             deletedContent.clear();
             detector = UndoPlan.lossDetectorFor(range);
         }
+    }
+
+    private static Role roleOf(Event event) {
+        return UndoPlan.roleOf(
+                event.getType() == Event.EventType.DELETE && event.hasPrevKv() ? event.getPrevKv() : event.getKv());
     }
 
     static boolean isPermanentDeletion(Event event) {

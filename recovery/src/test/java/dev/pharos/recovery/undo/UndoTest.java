@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
@@ -217,7 +218,7 @@ final class UndoTest {
                 mail.poll(TIMEOUT).orElseThrow().ack();
                 DistributedAtomicLong.of(client, prefix + "counters/sent").increment();
                 Topic.of(client, prefix + "topics/sent").publish("invoice " + i);
-                kv.put(prefix + "data/last", "" + i);
+                kv.put(prefix + "data/last", "invoice " + i);
             }
         }
     }
@@ -256,7 +257,7 @@ final class UndoTest {
             Map<String, String> expected = new HashMap<>(stored(prefix));
             expected.put(prefix + "data/rate", "1");
 
-            assertThatThrownBy(() -> revert(prefix, Revisions.of(traffic, traffic)))
+            assertThatThrownBy(() -> historyOf(prefix).forcedChangeOf(Revisions.of(traffic, traffic)))
                     .hasMessageContaining("ordinary traffic");
             revert(prefix, Revisions.of(first, traffic));
             assertThat(stored(prefix)).isEqualTo(expected);
@@ -281,6 +282,7 @@ final class UndoTest {
             assertThat(changesOf(prefix).lastLoss()).hasValue(mistake);
             revert(prefix, changesOf(prefix).likelyMistake());
             assertThat(stored(prefix + "topics/sent/m/")).isEmpty();
+            assertThat(stored(prefix + "topics/sent/s/")).isEmpty();
             assertThat(counter.increment()).isEqualTo(8);
             queue.poll(TIMEOUT).orElseThrow().ack();
 
@@ -343,6 +345,33 @@ final class UndoTest {
         write(historyOf("plain/"), good, UndoPlan.Change.everything(Set.of()));
 
         assertThat(stored("plain/")).containsEntry("plain/data/rate", "1").containsEntry("plain/counters/sent", "30");
+    }
+
+    @Test
+    void deleted_items_are_a_loss_also_under_a_narrow_prefix_or_as_a_single_dead_letter() throws Exception {
+        try (Session session = Session.open(client, TIMEOUT)) {
+            WorkQueue queue = WorkQueue.of(
+                    session, "apps/few/queues/mail", QueueOptions.defaults().withMaxAttempts(1));
+            Stream.of("poison", "a", "b").forEach(queue::add);
+            queue.poll(TIMEOUT).orElseThrow().fail("cannot parse");
+        }
+        kv.put("apps/few/data/rate", "1");
+        long items = kv.delete(Delete.prefix("apps/few/queues/mail/i/")).revision();
+        long all = kv.delete(Delete.prefix("apps/few/")).revision();
+
+        assertThat(changesOf("apps/few/queues/mail/i/").lastLoss()).hasValue(items);
+        assertThat(changesOf("apps/few/").lastLoss()).hasValue(all);
+    }
+
+    @Test
+    void the_keys_of_finished_jobs_are_known_after_a_compaction() throws Exception {
+        long old = kv.put("again/old", "1").revision();
+        kv.put("again/old", "2");
+        kv.compact(kv.put("again/old", "3").revision());
+        kv.put("again/job", "1");
+        kv.delete("again/job");
+
+        assertThat(historyOf("again/").keysWrittenAfter(old)).contains(ByteString.copyFromUtf8("again/job"));
     }
 
     @Test

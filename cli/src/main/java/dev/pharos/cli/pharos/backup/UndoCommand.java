@@ -1,6 +1,7 @@
 package dev.pharos.cli.pharos.backup;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -190,8 +191,10 @@ public final class UndoCommand {
         if (changed.isEmpty()) {
             throw ExitException.error("revision " + revisions + " changed no key with this prefix");
         }
-        cluster.warn("The history is compacted, so keys that were later created and deleted again appear unchanged.");
-        Set<ByteString> writtenLater = UndoPlan.differences(after.pairs(), now);
+        cluster.warn("The history is compacted, so keys that were created and deleted again in that part appear"
+                + " unchanged. Jobs that were restored and finished there would run again.");
+        Set<ByteString> writtenLater =
+                Sets.union(UndoPlan.differences(after.pairs(), now), history.keysWrittenAfter(revisions.last()));
         // Across several revisions, a finished job looks like a deleted one.
         return revisions.first() == revisions.last()
                 ? UndoPlan.Change.ofRevision(now.range(), before.pairs(), after.pairs(), writtenLater::contains)

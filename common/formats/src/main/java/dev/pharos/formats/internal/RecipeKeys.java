@@ -2,6 +2,8 @@ package dev.pharos.formats.internal;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -83,13 +85,17 @@ public final class RecipeKeys {
     }
 
     public static boolean isMessage(String key) {
-        Matcher entry = ENTRY.matcher(key);
-        return entry.matches() && entry.group(2).equals("m");
+        return isEntry(key, "m");
     }
 
-    /** Returns whether a key is in the prefix of an application or a share, where each kind has its own place. */
-    public static boolean hasOwner(String key) {
-        return key.startsWith(ApplicationKeys.APPS) || key.startsWith(ApplicationKeys.SHARED);
+    /** Returns whether a key announces a segment of a topic's messages. */
+    public static boolean isSegment(String key) {
+        return isEntry(key, "s");
+    }
+
+    private static boolean isEntry(String key, String letter) {
+        Matcher entry = ENTRY.matcher(key);
+        return entry.matches() && entry.group(2).equals(letter);
     }
 
     public static boolean isOwnedCounter(String key) {
@@ -124,6 +130,9 @@ public final class RecipeKeys {
         /** The letters of the deleted entries of queues and topics. */
         private final Multiset<String> deleted = HashMultiset.create();
 
+        private final List<String> otherDeletedKeys = new ArrayList<>();
+        private String queue = "";
+        private int itemsWithoutContext;
         private boolean hasPut;
         private boolean deletesCounter;
 
@@ -137,17 +146,31 @@ public final class RecipeKeys {
             Matcher entry = ENTRY.matcher(key);
             hasPut |= !isDeletion;
             deletesCounter |= isDeletion && isOwnedCounter(key);
-            if (isDeletion && entry.matches() && isVisible.test(entry.group(1) + "/")) {
+            if (!isDeletion) {
+                return;
+            }
+            if (!entry.matches()) {
+                otherDeletedKeys.add(key);
+            } else if (isVisible.test(entry.group(1) + "/")) {
+                queue = entry.group(1) + "/";
                 deleted.add(entry.group(2));
+            } else if (entry.group(2).equals("i")) {
+                itemsWithoutContext++;
             }
         }
 
         public boolean isLoss() {
             int payloads =
                     Stream.of("i", "l", "d", "m").mapToInt(deleted::count).sum();
-            boolean isFinished =
-                    deleted.contains("i") ? deleted.contains("c") : deleted.contains("d") && deleted.contains("r");
-            return !hasPut && (deletesCounter || payloads > 1 || (payloads == 1 && !isFinished));
+            return !hasPut
+                    && (deletesCounter || payloads + itemsWithoutContext > 1 || (payloads == 1 && !isFinished()));
+        }
+
+        /** An acknowledgement may also delete keys of the application, but no others of its queue. */
+        private boolean isFinished() {
+            return deleted.contains("i")
+                    ? deleted.contains("c") && otherDeletedKeys.stream().noneMatch(key -> key.startsWith(queue))
+                    : deleted.contains("d") && deleted.contains("r") && otherDeletedKeys.isEmpty();
         }
     }
 }
