@@ -41,26 +41,29 @@ record NewerState(SortedMap<Bytes, Long> counters, Optional<Accounts> accounts) 
         StoreImage restored = history.get(0);
         Set<Bytes> keys = new HashSet<>();
         history.forEach(image -> keys.addAll(countersIn(image)));
-        // The last value of each incarnation of a key, by its create revision.
+        // The last value of each run of a key, by its first revision.
         Map<Bytes, NavigableMap<Long, Long>> lastValues = new HashMap<>();
         Map<Bytes, Long> old = valuesIn(restored, keys);
         long seen = 0;
         for (StoreImage image : history) {
             long after = seen;
+            Set<Long> resets = resetsIn(image, keys);
             image.forEachRecord((position, pair, isPut) -> {
                 if (position.revision() > after && keys.contains(pair.key())) {
                     NavigableMap<Long, Long> values = lastValues.computeIfAbsent(pair.key(), first -> new TreeMap<>());
-                    if (isPut) {
-                        numberIn(pair).ifPresent(number -> values.put(pair.createRevision(), number));
-                    } else if (position.revision() <= restored.revision()) {
+                    boolean isReset = !isPut || resets.contains(position.revision());
+                    if (isReset && position.revision() <= restored.revision()) {
                         values.clear();
                     }
+                    long run = isReset
+                            ? position.revision()
+                            : Math.max(pair.createRevision(), values.isEmpty() ? 0 : values.lastKey());
+                    numberIn(pair).filter(number -> isPut).ifPresent(number -> values.put(run, number));
                 }
             });
             seen = Math.max(seen, image.revision());
         }
-        // A counter starts from zero after a deletion, which may be the mistake. Its highest value is then the safe
-        // one.
+        // A deletion or a reset may be the mistake, so the highest value of all runs is the safe one.
         SortedMap<Bytes, Long> counters = new TreeMap<>();
         lastValues.forEach((key, values) -> values.values().stream()
                 .max(Comparator.naturalOrder())
@@ -74,8 +77,27 @@ record NewerState(SortedMap<Bytes, Long> counters, Optional<Accounts> accounts) 
                                 !differences(restored.accounts(), changed).isEmpty()));
     }
 
+    /** Returns the revisions that lowered a counter without a receipt, which no recipe does. */
+    private static Set<Long> resetsIn(StoreImage image, Set<Bytes> counters) {
+        Set<Long> resets = new HashSet<>();
+        Map<Bytes, Long> values = new HashMap<>();
+        image.forEachRecord((position, pair, isPut) -> {
+            if (RecipeKeys.isReceipt(pair.key().toUtf8())) {
+                resets.remove(position.revision());
+            } else if (isPut && counters.contains(pair.key())) {
+                numberIn(pair).ifPresent(number -> {
+                    Long before = values.put(pair.key(), number);
+                    if (before != null && number < before) {
+                        resets.add(position.revision());
+                    }
+                });
+            }
+        });
+        return resets;
+    }
+
     /**
-     * Finds the counters. Outside the prefixes of applications, a counter is a number that was written
+     * Finds the counters. Under a name that the application chose, a counter is a number that was written
      * together with a receipt and nothing else.
      */
     static Set<Bytes> countersIn(StoreImage image) {
@@ -87,8 +109,7 @@ record NewerState(SortedMap<Bytes, Long> counters, Optional<Accounts> accounts) 
             @Override
             public void visit(SubRevision position, EncodedKeyValue pair, boolean isPut) {
                 if (position.equals(new SubRevision(numberRevision, 1))
-                        && RecipeKeys.isReceipt(pair.key().toUtf8())
-                        && !RecipeKeys.hasOwner(numberKey.toUtf8())) {
+                        && RecipeKeys.isReceipt(pair.key().toUtf8())) {
                     counters.add(numberKey);
                 }
                 numberRevision = 0;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.recipes.atomic.DistributedAtomicLong;
-import dev.pharos.recipes.atomic.DistributedAtomicValue;
 import dev.pharos.recipes.lock.DistributedLock;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recovery.backup.RestorePlan.Choice;
@@ -57,7 +56,7 @@ final class RestorePlanTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"apps/orders/counters/tickets", "orders/tickets"})
+    @ValueSource(strings = {"apps/orders/counters/tickets", "apps/orders/data/tickets", "orders/tickets"})
     void a_counter_goes_back_only_if_the_operator_says_so(String key) throws Exception {
         DistributedAtomicLong counter = DistributedAtomicLong.of(site.client, key);
         counter.add(70);
@@ -95,13 +94,28 @@ final class RestorePlanTest {
         site.client.kv().delete(Delete.prefix("apps/orders/counters/"));
         busy.increment();
         quiet.increment();
-        DistributedAtomicValue.ofString(site.client, "apps/orders/data/rate").initialize("100");
         site.backUp();
         site.client.kv().compact(site.put("a", "later"));
         site.backUp(site.client, new ContinuousBackup.Schedule(Duration.ofHours(6), true, Duration.ofDays(7)));
 
         assertThat(plan(good, KEEP, UNDECIDED).kept().counters())
                 .containsExactly(Map.entry(Bytes.fromUtf8("apps/orders/counters/busy"), 685L));
+    }
+
+    @Test
+    void an_overwritten_counter_keeps_its_highest_value_and_a_decremented_one_its_last() throws Exception {
+        DistributedAtomicLong tickets = DistributedAtomicLong.of(site.client, "apps/orders/counters/tickets");
+        DistributedAtomicLong stock = DistributedAtomicLong.of(site.client, "apps/orders/counters/stock");
+        tickets.add(70);
+        long good = site.put("a", "");
+        tickets.add(615);
+        site.put("apps/orders/counters/tickets", "0");
+        tickets.add(3);
+        stock.add(10);
+        stock.add(-4);
+        site.backUp();
+
+        assertThat(plan(good, KEEP, UNDECIDED).kept().counters().values()).containsExactly(6L, 685L);
     }
 
     @Test
