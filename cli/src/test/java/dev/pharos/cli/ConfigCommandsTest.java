@@ -170,7 +170,7 @@ final class ConfigCommandsTest {
         client.kv().put("config/orders/limit", "5");
 
         assertRejected("config rollback --yes", "direct write to config/orders/limit", "pharos config rollback 2");
-        assertRejected("config rollback 1 --yes", "pharos config rollback --to 1");
+        assertRejected("config rollback 1 --yes", "version 1 is the oldest", "Correct the files");
         assertThat(stored()).containsEntry("config/orders/application.yml", "days: 300");
         for (int run = 0; run < 2; run++) {
             cluster.succeed("config rollback 2 --yes -m sorry");

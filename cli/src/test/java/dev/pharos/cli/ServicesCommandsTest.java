@@ -172,7 +172,9 @@ final class ServicesCommandsTest {
         assertThat(runSuccessfully("drain", "orders", "x", "--ahead")).contains("x   -        absent");
         assertThat(runSuccessfully("reset", "orders", "x")).isEmpty();
         assertThat(run("reset", "orders", "x").status()).isEqualTo(1);
-        assertThat(run("list", "nobody").err()).isEqualTo("Error: the registry has no service nobody\n");
+        assertThat(run("list", "nobody").err())
+                .isEqualTo(
+                        "Error: the registry has no service nobody; if it had instances, see: pharos services events nobody\n");
     }
 
     @Test
@@ -203,7 +205,8 @@ final class ServicesCommandsTest {
         assertThat(runSuccessfully("show", "orders")).contains("consumers  2; 1" + held);
         assertThat(run("show", "orders", "x").err())
                 .endsWith("known instances: a, b; 1" + held.stripTrailing() + "; drain those with --ahead\n");
-        assertThat(run("list", "gone").err()).startsWith("Error: the registry has no service gone; 1 of 1");
+        assertThat(run("list", "gone").err())
+                .contains("Error: the registry has no service gone;", "; 1 of 1 consumers retain");
         client.kv().delete(Delete.prefix("discovery.consumers/"));
     }
 
@@ -224,7 +227,8 @@ final class ServicesCommandsTest {
             client.kv().put("discovery.consumers/orders/hanging", "1");
             assertThat(run("drain", "orders", "b", "--wait", "1ms").err()).isEqualTo("""
                             no instance of orders is available now
-                            Error: the drain was applied, but not all 2 consumers of orders acknowledged it in time
+                            Error: the drain was applied, but not all 2 consumers of orders acknowledged it in time; \
+                            see: pharos services callers orders
                             """);
             ProgramResult repeated = run("drain", "orders", "b", "--wait", "1ms");
             assertThat(repeated.status()).isOne();

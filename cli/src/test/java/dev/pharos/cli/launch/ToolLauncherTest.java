@@ -33,7 +33,7 @@ final class ToolLauncherTest {
     /** A fake JDK whose {@code java} prints its arguments, one per line. */
     private Path java(String version) throws IOException {
         Path home = directory.resolve("jdk");
-        Launcher.program(home.resolve("bin/java"), "printf '<%s>\\n' \"$@\"\n");
+        Launcher.fakeJava(home, "printf '<%s>\\n' \"$@\"\n");
         Launcher.program(home.resolve("bin/javac"), "");
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
         return home;
@@ -140,8 +140,7 @@ final class ToolLauncherTest {
         Path script = unpacked("etcdutl");
         Map<String, String> environment = Map.of("JAVA_HOME", java("17.0.9").toString(), "PHAROS_JAVA_OPTS", "-Xmx99m");
         assertThat(run(environment, script, "snapshot", "restore", "file").out())
-                .containsSubsequence(
-                        "<-XX:TieredStopAtLevel=1>", "<-XX:TieredStopAtLevel=4>", "<-Xmx99m>", "<restore>");
+                .containsSubsequence("/tool.options>", "<-XX:TieredStopAtLevel=4>", "<-Xmx99m>", "<restore>");
         assertThat(run(environment, script, "snapshot", "status", "restore.db").out())
                 .contains("<-Xmx99m>")
                 .doesNotContain("<-XX:TieredStopAtLevel=4>");

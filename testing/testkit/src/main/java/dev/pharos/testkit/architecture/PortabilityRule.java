@@ -5,12 +5,13 @@ import java.util.regex.Pattern;
 
 /** Code that works only on some operating systems stays in one place, where each system has its alternative. */
 final class PortabilityRule implements ArchitectureRule {
-    /** {@code raft} has no dependencies, so its disk cannot use the package {@code platform}. */
-    private static final Pattern EXEMPT = Pattern.compile("/platform/|/FileSystemDisk\\.java$|/(testkit|testservers)/");
+    /** {@code raft} has no dependencies, so its disk cannot use the package {@code platform}. The demo needs Unix. */
+    private static final Pattern EXEMPT =
+            Pattern.compile("(^|/)platform/|/FileSystemDisk\\.java$|/(testkit|testservers|demo)/");
 
     private static final Pattern SPECIFIC = Pattern.compile(
             "PosixFile\\w+|separatorChar"
-                    + "|\"(/proc\\b|/sys/|/dev/(?!pharos)|/bin/|os\\.name|sun\\.misc\\.|(setsid|flock|kill|sh|bash|systemd-notify)\")");
+                    + "|\"(/proc\\b|/sys/|/dev/(?!pharos)|/bin/|os\\.name|sun\\.misc\\.|(setsid|flock|systemd-notify)\"|(kill|sh|bash)\",\\s*\"-)");
 
     @Override
     public String claim() {

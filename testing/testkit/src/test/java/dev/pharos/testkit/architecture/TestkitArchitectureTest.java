@@ -11,7 +11,7 @@ class TestkitArchitectureTest {
             .allow("report")
             .allow("tls")
             .allow("port")
-            .allow("network")
+            .allow("network", "selection")
             .allow("await")
             .allow("selection")
             .allow("etcd", "await", "port", "selection")
