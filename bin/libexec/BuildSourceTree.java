@@ -82,11 +82,30 @@ record BuildSourceTree(Path root, String tool, String module) {
         // The clock of a file system may differ from that of this machine.
         FileTime now = Files.getLastModifiedTime(Files.writeString(target("now"), "now"));
         long changed = newestSource(now.toMillis());
-        if (changed > builtMillis
-                && (changed <= failed.toFile().lastModified() || !build("the sources have changed; rebuilding"))) {
+        if (changed <= builtMillis) {
+            return;
+        }
+        if (isInUse()) {
+            say("the sources have changed; using the last build until its running programs have ended");
+        } else if (changed <= failed.toFile().lastModified() || !build("the sources have changed; rebuilding")) {
             Files.setLastModifiedTime(Files.writeString(failed, ""), now);
             say("the changed sources cannot be built (see " + target("build.log") + "); using the last build");
         }
+    }
+
+    /** Windows cannot rename the directory of a running program. */
+    private boolean isInUse() throws IOException {
+        Path installed = target("distribution");
+        if (!IS_WINDOWS || !Files.exists(installed)) {
+            return false;
+        }
+        Path trial = target("distribution.old");
+        remove(trial);
+        if (!installed.toFile().renameTo(trial.toFile())) {
+            return true;
+        }
+        Files.move(trial, installed);
+        return false;
     }
 
     /** Ignores files from the future, which would be newer than every build. */
@@ -108,7 +127,7 @@ record BuildSourceTree(Path root, String tool, String module) {
 
     /**
      * A member needs only the server, and any other program almost all modules. The build replaces the previous one, so
-     * it includes the tools if that one did.
+     * it includes the tools if that one did. On Windows, they could not be added beside a running member.
      */
     private boolean build(String reason) throws IOException, InterruptedException {
         Optional<Path> maven = findProgram(IS_WINDOWS ? "mvn.cmd" : "mvn");
@@ -116,7 +135,7 @@ record BuildSourceTree(Path root, String tool, String module) {
             say("cannot build, because Maven (mvn) is not in PATH: install it (on Debian, with 'apt-get install maven')");
             return false;
         }
-        String modules = module.equals("server") && jarsOf("cli").isEmpty() ? "server" : ALL_PROGRAMS;
+        String modules = module.equals("server") && jarsOf("cli").isEmpty() && !IS_WINDOWS ? "server" : ALL_PROGRAMS;
         say(reason);
         Path unfinished = target("unfinished");
         if (Files.exists(unfinished)) {
@@ -127,9 +146,7 @@ record BuildSourceTree(Path root, String tool, String module) {
             showErrors();
             return false;
         }
-        if (!install(modules, start)) {
-            return false;
-        }
+        install(modules, start);
         Files.delete(unfinished);
         return true;
     }
@@ -212,7 +229,7 @@ record BuildSourceTree(Path root, String tool, String module) {
     }
 
     /** Installs all programs together. It never changes a file of a running program. */
-    private boolean install(String modules, FileTime start) throws IOException {
+    private void install(String modules, FileTime start) throws IOException {
         Path fresh = target("distribution.new");
         remove(fresh);
         Path libraries = Files.createDirectories(fresh.resolve("lib"));
@@ -234,13 +251,11 @@ record BuildSourceTree(Path root, String tool, String module) {
         Path installed = target("distribution");
         Path former = target("distribution.old");
         remove(former);
-        if (Files.exists(installed) && !installed.toFile().renameTo(former.toFile())) {
-            say("cannot replace " + installed + " while its programs are running; stop them, and delete " + target("failed"));
-            return false;
+        if (Files.exists(installed)) {
+            Files.move(installed, former);
         }
         Files.move(fresh, installed);
         remove(former);
-        return true;
     }
 
     private static List<Path> list(Path directory, String pattern) throws IOException {
