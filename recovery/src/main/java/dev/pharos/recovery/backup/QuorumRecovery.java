@@ -13,6 +13,7 @@ import dev.pharos.recovery.archive.WorkDirectory;
 import dev.pharos.runtime.text.AlignedColumns;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.runtime.text.TerminalText;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -218,6 +219,10 @@ public final class QuorumRecovery {
             NewCluster cluster = rebuild(survivor);
             String entry =
                     self.peerUrls().stream().map(url -> self.name() + "=" + url).collect(Collectors.joining(","));
+            if (!PlatformFiles.canRenameInUse()) {
+                // If the member starts now, the replacement fails before it changes anything.
+                lock.close();
+            }
             Path former = replace(dir, cluster, self.name(), entry);
             out.accept(cluster.consequences() + "The old data is in " + former + ". Start this member as usual.\n"
                     + NewCluster.howToGrow(entry).stripTrailing());

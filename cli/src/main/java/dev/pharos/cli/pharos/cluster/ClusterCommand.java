@@ -37,7 +37,7 @@ public final class ClusterCommand implements Command {
 
             "start" runs a cluster on this machine. All files are in DIR: a member's data is in DIR/NAME/data,
             its log is DIR/NAME/log, and the files of former members are in DIR/removed.
-            ". DIR/env" points etcdctl and the other clients at the cluster; on Windows, run env.cmd or env.ps1.
+            ". DIR/env" points etcdctl and the other clients at the cluster; on Windows, use env.cmd or env.ps1.
             Commands are idempotent, but add and join create another member each time unless you specify a NAME.""";
 
     private static final String DEFAULT_DIRECTORY = "pharos-cluster";

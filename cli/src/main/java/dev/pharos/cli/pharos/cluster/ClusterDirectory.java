@@ -239,7 +239,7 @@ final class ClusterDirectory {
             Files.write(
                     variables(shell),
                     variables.entrySet().stream()
-                            .map(variable -> shell.assignment(variable.getKey(), variable.getValue()))
+                            .map(variable -> shell.assignment(variable.getKey(), variable.getValue(), root))
                             .toList());
         }
     }

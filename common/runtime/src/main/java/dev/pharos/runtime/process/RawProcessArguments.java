@@ -23,7 +23,7 @@ public final class RawProcessArguments {
             ? StandardCharsets.UTF_8
             : Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
 
-    /** The encoding for arguments of child processes. Java 17 and older use the default charset. */
+    /** The encoding of the environment, and of arguments for child processes. Java 17 and older use the default charset. */
     private static final Charset CHILD_CHARSET =
             Runtime.version().feature() < 18 && !OperatingSystem.isWindows() ? Charset.defaultCharset() : JVM_CHARSET;
 
@@ -41,7 +41,7 @@ public final class RawProcessArguments {
 
     public static Map<String, String> environment() {
         Map<String, String> environment = new HashMap<>();
-        System.getenv().forEach((name, value) -> environment.put(name, ByteText.of(value.getBytes(JVM_CHARSET))));
+        System.getenv().forEach((name, value) -> environment.put(name, ByteText.of(value.getBytes(CHILD_CHARSET))));
         for (String part : ProcFileSystem.environment()) {
             int mark = part.indexOf('=');
             if (mark > 0) {

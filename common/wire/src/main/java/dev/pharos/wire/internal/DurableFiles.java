@@ -9,7 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Set;
@@ -45,7 +44,7 @@ public final class DurableFiles {
 
     /** Renames a file or directory, whose content must already be on disk. An existing file is replaced. */
     public static void rename(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        PlatformFiles.rename(from, to);
         PlatformFiles.syncDirectory(to.resolveSibling("."));
     }
 

@@ -33,12 +33,12 @@ public interface ListeningSockets {
     List<InetSocketAddress> ofProcess() throws IOException;
 
     /**
-     * Returns the sockets of all processes on a port, where that takes no time; otherwise none.
+     * Returns the sockets on a port: on Linux those of all processes, and elsewhere those of this one.
      *
      * @throws IOException if the system doesn't show them
      */
     default List<InetSocketAddress> onPort(int port) throws IOException {
-        return List.of();
+        return ofProcess().stream().filter(socket -> socket.getPort() == port).toList();
     }
 
     static ListeningSockets of(OperatingSystem system) {

@@ -7,6 +7,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.AclEntry;
 import java.nio.file.attribute.AclEntryFlag;
@@ -124,6 +125,21 @@ public final class PlatformFiles {
             target.setOwner(before.owner());
         }
         target.setPermissions(Sets.intersection(before.permissions(), PosixFilePermissions.fromString(allowed)));
+    }
+
+    /** Renames atomically, and replaces a file or an empty directory. Windows needs two steps for the directory. */
+    public static void rename(Path from, Path to) throws IOException {
+        if (OperatingSystem.isWindows()
+                && Files.isDirectory(from)
+                && Files.isDirectory(to, LinkOption.NOFOLLOW_LINKS)) {
+            Files.delete(to);
+        }
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Returns whether a directory can be renamed while a file in it is open. */
+    public static boolean canRenameInUse() {
+        return !OperatingSystem.isWindows();
     }
 
     /** Makes the content of a file durable that another API has written. Windows syncs only a writable handle. */

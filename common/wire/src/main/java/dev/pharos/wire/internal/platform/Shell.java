@@ -33,11 +33,19 @@ public enum Shell {
                 : '"' + word.replaceAll("[\"\u201c-\u201e$`%!\\p{Cc}]", "?").replaceAll("(\\\\+)$", "$1$1") + '"';
     }
 
-    /** Returns the line of a script that sets an environment variable, or clears it if the value is empty. */
-    public String assignment(String name, String value) {
+    /**
+     * Returns the line of a script that sets an environment variable, or clears it if the value is empty.
+     *
+     * @param directory of the script. The Command Prompt does not read UTF-8, so its paths are relative to that.
+     */
+    public String assignment(String name, String value, Path directory) {
         return switch (this) {
             case POSIX -> "export " + name + "=" + (value.isEmpty() ? "" : word(value));
-            case COMMAND_PROMPT -> "@set \"" + name + "=" + value.replace("%", "%%") + "\"";
+            case COMMAND_PROMPT ->
+                "@set \"" + name + "="
+                        + value.replace(directory + "\\", "\0")
+                                .replace("%", "%%")
+                                .replace("\0", "%~dp0") + "\"";
             case POWERSHELL -> "$env:" + name + " = '" + value.replace("'", "''") + "'";
         };
     }
@@ -49,6 +57,11 @@ public enum Shell {
 
     /** Returns the command that runs a script in the current shell. */
     public String source(Path script) {
-        return (this == COMMAND_PROMPT ? "call " : ". ") + word(script.toString());
+        return switch (this) {
+            case POSIX -> ". " + word(script.toString());
+            case COMMAND_PROMPT -> "call " + word(script.toString());
+            // By default, PowerShell refuses to run script files.
+            case POWERSHELL -> "Get-Content -Raw -Encoding UTF8 " + word(script.toString()) + " | Invoke-Expression";
+        };
     }
 }

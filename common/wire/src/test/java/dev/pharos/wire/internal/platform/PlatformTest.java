@@ -43,6 +43,8 @@ final class PlatformTest {
         try (ServerSocket open = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThat(socketsOrSkip(system))
                     .contains(new InetSocketAddress(open.getInetAddress(), open.getLocalPort()));
+            assertThat(ListeningSockets.of(system).onPort(open.getLocalPort()))
+                    .contains(new InetSocketAddress(open.getInetAddress(), open.getLocalPort()));
         }
     }
 
