@@ -692,7 +692,6 @@
                 <include>dev/pharos/client/**/*Test.java</include>
                 <include>dev/pharos/recipes/**/*Test.java</include>
                 <include>dev/pharos/test/**/*Test.java</include>
-                <include>**/PortDetectionTest.java</include>
                 <include>**/PharosTestAnnotationTest.java</include>
               </includes>
             </configuration>

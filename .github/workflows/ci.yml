@@ -65,6 +65,7 @@ jobs:
           git grep --no-index hello greeting.txt &&
           ${{ matrix.bin }}pharos cluster stop
       - run: mvn -B -ntp -Pdesktop verify
+      - run: mvn -B -ntp -pl discovery-client test -Dtest=PortDetectionTest
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

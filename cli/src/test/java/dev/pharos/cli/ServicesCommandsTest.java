@@ -173,8 +173,8 @@ final class ServicesCommandsTest {
         assertThat(runSuccessfully("reset", "orders", "x")).isEmpty();
         assertThat(run("reset", "orders", "x").status()).isEqualTo(1);
         assertThat(run("list", "nobody").err())
-                .isEqualTo(
-                        "Error: the registry has no service nobody; if it had instances, see: pharos services events nobody\n");
+                .isEqualTo("Error: the registry has no service nobody;"
+                        + " if it had instances, see: pharos services events nobody\n");
     }
 
     @Test

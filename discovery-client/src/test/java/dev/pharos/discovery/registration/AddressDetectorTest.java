@@ -15,13 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads a folder in the format of Linux's {@code /proc}, for a little-endian machine. */
-@DisabledOnOs(value = OS.WINDOWS, disabledReason = "The simulated /proc consists of symbolic links.")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "imitates /proc with symbolic links")
 final class AddressDetectorTest {
     private static final String HEADER =

@@ -24,15 +24,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A service that is registered without a port can be called. */
 @Timeout(180)
-@DisabledIfEnvironmentVariable(
-        named = "WINELOADER",
-        matches = ".+",
-        disabledReason = "Wine's netstat does not show processes.")
 @Tag("long")
 final class PortDetectionTest {
     private static final int OK = 200;

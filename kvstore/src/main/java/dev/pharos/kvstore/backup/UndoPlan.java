@@ -167,7 +167,10 @@ public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change
                 : !exists(current) || !isLower(old, current);
     }
 
-    /** Under a name that the application chose, only its many writes show that a growing number is a counter or an offset. */
+    /**
+     * Under a name that the application chose, only its many writes show that a growing number is a counter or an
+     * offset.
+     */
     private static boolean looksLikeCounter(KeyValue old, KeyValue current) {
         long writes =
                 current.getVersion() - (old.getCreateRevision() == current.getCreateRevision() ? old.getVersion() : 0);

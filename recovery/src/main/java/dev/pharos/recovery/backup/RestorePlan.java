@@ -25,7 +25,9 @@ import java.util.stream.Collectors;
  * keep, and the time for which it waits for the locks of the old cluster.
  */
 public final class RestorePlan {
-    /** For locks that were acquired after the end of the backup. etcd's Go client has the longest default we know of. */
+    /**
+     * For locks that were acquired after the end of the backup. etcd's Go client has the longest default we know of.
+     */
     private static final Duration MIN_LEASE_WAIT = Duration.ofMinutes(1);
 
     /** Any tenant can choose a long TTL, so a longer outage must be the operator's decision. */
@@ -124,7 +126,8 @@ public final class RestorePlan {
             remarks.add(
                     keepsUsers
                             ? "Kept the newer users, passwords and permissions."
-                            : "Reverted the users, passwords and permissions. Replace the credentials that had been retired.");
+                            : "Reverted the users, passwords and permissions."
+                                    + " Replace the credentials that had been retired.");
         }
     }
 

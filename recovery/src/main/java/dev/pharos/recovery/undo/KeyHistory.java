@@ -135,7 +135,9 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
         return collect(revisions, false);
     }
 
-    /** Like {@link #changeOf}, for {@code --overwrite}, which also accepts one revision that looks like recipe traffic. */
+    /**
+     * Like {@link #changeOf}, for {@code --overwrite}, which also accepts one revision that looks like recipe traffic.
+     */
     public Optional<UndoPlan.Change> forcedChangeOf(Revisions revisions) throws InterruptedException {
         return collect(revisions, revisions.first() == revisions.last());
     }
@@ -159,9 +161,9 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
         }
         if (!acceptsTraffic) {
             throw ExitException.error(
-                    "revision " + revisions + " looks like ordinary traffic of locks, queues, counters or"
-                            + " registrations; to list the changes, omit --revision. If one such revision is the mistake, specify"
-                            + " only that one, and add --overwrite");
+                    "revision " + revisions + " looks like ordinary traffic of queues, topics or counters;"
+                            + " to list the changes, omit --revision. If one such revision is the mistake,"
+                            + " specify only that one, and add --overwrite");
         }
         return Optional.of(new UndoPlan.Change(
                 change.traffic::contains, change.writtenLater::contains, Set.of(), change.traffic, false));
@@ -232,7 +234,9 @@ public record KeyHistory(LiveCluster cluster, Timeline timeline, KeyRange range,
         }
     }
 
-    /** Separates the recipes' own writes from all others. Whether a deletion is theirs depends on its whole revision. */
+    /**
+     * Separates the recipes' own writes from all others. Whether a deletion is theirs depends on its whole revision.
+     */
     private static final class TrafficFilter implements Consumer<Event> {
         private final Consumer<Event> others;
         private final Consumer<Event> traffic;

@@ -145,9 +145,9 @@ public final class UndoCommand {
                         "The history up to revision " + revision + " is compacted, so earlier changes are not listed."
                                 + " To restore older values, use --to with --from BACKUP."));
         if (recent.revisionCount() == 0) {
-            throw ExitException.error(
-                    "the available history has no changes under this prefix since " + start
-                            + ", except to keys with leases and by recipes. Check the prefix, or look further back with --since");
+            throw ExitException.error("the available history has no changes under this prefix since " + start
+                    + ", except to keys with leases and by recipes."
+                    + " Check the prefix, or look further back with --since");
         }
         String advice = recent.hasLikelyMistake()
                 ? "The likely mistake is listed first. To revert it, run: " + revertCommand(recent)

@@ -90,7 +90,8 @@ record Rollback(ConfigStore store, ConfigState state) {
         conflicts.retainAll(ConfigVersion.differences(before, state.files()));
         if (!conflicts.isEmpty()) {
             throw rejection(String.join(", ", conflicts) + " changed again after version " + number
-                    + ", so that version cannot be reverted alone. To discard it together with all later versions, run: "
+                    + ", so that version cannot be reverted alone."
+                    + " To discard it together with all later versions, run: "
                     + command("--to " + (number - 1)));
         }
         return presentFilesWith(changed, before);

@@ -43,9 +43,10 @@ public final class LockCommands {
                 Command.of("show", "NAME", "Shows the holders of a lock, and its waiters in order", LockCommands::show),
                 Command.of("release", "NAME", """
                         Takes a lock or a leadership away from a holder that hangs
-                        Ends the holder's session, so that a running process learns of the loss. The process also loses its
-                        other locks, and may keep working while the next holder starts. The locks of a dead process need
-                        no release, because its session expires.""", LockCommands::release, TOKEN, Confirmation.YES));
+                        Ends the holder's session, so that a running process learns of the loss. The process
+                        also loses its other locks, and may keep working while the next holder starts. The locks
+                        of a dead process need no release, because its session expires.\
+                        """, LockCommands::release, TOKEN, Confirmation.YES));
     }
 
     private static void list(RunningCommand command) throws InterruptedException {

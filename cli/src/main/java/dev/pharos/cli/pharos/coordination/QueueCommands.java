@@ -54,7 +54,8 @@ public final class QueueCommands {
                         "list", "[PART-OF-NAME]", "Lists queues and topics with their backlogs", QueueCommands::list),
                 Command.of("dead", "NAME [ID...]", """
                         Shows the items that have failed too often, with their errors; retries or discards them
-                        Without IDs, the flags apply to all dead letters of the queue.""", QueueCommands::dead, RETRY, DISCARD, Confirmation.YES));
+                        Without IDs, the flags apply to all dead letters of the queue.\
+                        """, QueueCommands::dead, RETRY, DISCARD, Confirmation.YES));
     }
 
     private static void list(RunningCommand command) throws InterruptedException {

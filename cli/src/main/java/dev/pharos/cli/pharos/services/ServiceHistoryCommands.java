@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 final class ServiceHistoryCommands {
     static final Command CALLERS = Command.of("callers", "SERVICE", """
             Shows which applications call a service, and which of their processes delay a drain
-            Callers that use DNS, or the APIs of Consul or Eureka, appear as their agent.""", ServiceHistoryCommands::callers);
+            Callers that use DNS, Consul or Eureka appear as their agent.""", ServiceHistoryCommands::callers);
 
     static final Command EVENTS = Command.of(
             "events",

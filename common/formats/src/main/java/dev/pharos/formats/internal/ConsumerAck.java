@@ -19,8 +19,9 @@ public record ConsumerAck(long revision, int consumers, int preserving, List<Con
     public static final int MAX_NAMED = 8;
 
     private static final int MAX_NAME_CHARS = 80;
-    private static final Pattern FORMAT = Pattern.compile(
-            "(\\d{1,18})(?:( preserving)| consumers=(\\d{1,9}) preserving=(\\d{1,9}))?(?: from=(\\S{1,1024}))?(?: .*)?");
+    private static final Pattern FORMAT =
+            Pattern.compile("(\\d{1,18})(?:( preserving)| consumers=(\\d{1,9}) preserving=(\\d{1,9}))?"
+                    + "(?: from=(\\S{1,1024}))?(?: .*)?");
     private static final Pattern PROCESS = Pattern.compile("([^:,]+):(\\d{1,18})");
     private static final Pattern NOT_IN_NAME = Pattern.compile("[^\\w.@-]");
 
@@ -47,7 +48,10 @@ public record ConsumerAck(long revision, int consumers, int preserving, List<Con
         return new ConsumerAck(revision, consumers, preserving, List.of(new Consumer(process, revision)));
     }
 
-    /** Parses a stored acknowledgement, and ignores further fields. A malformed value counts as up to date, so that it blocks no drain. */
+    /**
+     * Parses a stored acknowledgement, and ignores further fields. A malformed value counts as up to date, so that it
+     * blocks no drain.
+     */
     public static ConsumerAck parse(String value) {
         Matcher parts = FORMAT.matcher(value);
         if (!parts.matches()) {

@@ -110,7 +110,9 @@ public final class RecipeKeys {
         return lease != 0 && slash > 0 && key.startsWith(Long.toString(lease, 16), slash + 1);
     }
 
-    /** Returns whether an operator may mean a recipe by this name: its full name, {@code OWNER/NAME} or {@code NAME}. */
+    /**
+     * Returns whether an operator may mean a recipe by this name: its full name, {@code OWNER/NAME} or {@code NAME}.
+     */
     public static boolean isCalled(String fullName, String given) {
         return fullName.equals(given)
                 || OwnedName.parse(fullName)
@@ -120,9 +122,9 @@ public final class RecipeKeys {
     }
 
     /**
-     * Distinguishes a revision that destroyed items, messages or counters from the recipes' own traffic. A recipe either
-     * writes some key in the same revision, or deletes one item with its claim, or one dead letter with its reason. Not
-     * thread-safe.
+     * Distinguishes a revision that destroyed items, messages or counters from the recipes' own traffic. A recipe
+     * either writes some key in the same revision, or deletes one item with its claim, or one dead letter with its
+     * reason. Not thread-safe.
      */
     public static final class LossDetector {
         private final Predicate<String> isVisible;

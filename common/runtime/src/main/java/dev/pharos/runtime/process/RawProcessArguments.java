@@ -23,7 +23,9 @@ public final class RawProcessArguments {
             ? StandardCharsets.UTF_8
             : Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
 
-    /** The encoding of the environment, and of arguments for child processes. Java 17 and older use the default charset. */
+    /**
+     * The encoding of the environment, and of arguments for child processes. Java 17 and older use the default charset.
+     */
     private static final Charset CHILD_CHARSET =
             Runtime.version().feature() < 18 && !OperatingSystem.isWindows() ? Charset.defaultCharset() : JVM_CHARSET;
 

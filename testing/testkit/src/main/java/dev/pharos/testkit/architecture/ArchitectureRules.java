@@ -8,7 +8,8 @@ import java.util.TreeSet;
 /**
  * The architecture rules of one module, checked together in its architecture test: no package cycles, no dependencies
  * except those of the {@link PackageMap}, no meaningless or duplicate class names, a package-info in every
- * package, no use of the heap's size outside a memory plan, no code for particular operating systems, and optionally pure packages.
+ * package, no use of the heap's size outside a memory plan, no code for particular operating systems, and
+ * optionally pure packages.
  * Immutable: each method returns new rules.
  *
  * <pre>{@code

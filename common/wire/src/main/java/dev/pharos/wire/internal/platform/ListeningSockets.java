@@ -84,7 +84,9 @@ public interface ListeningSockets {
         return found;
     }
 
-    /** Returns the process that listens on a port, such as {@code etcd (process 812)}, if Linux shows it to this user. */
+    /**
+     * Returns the process that listens on a port, such as {@code etcd (process 812)}, if Linux shows it to this user.
+     */
     static Optional<String> describeListener(int port) {
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(ProcFileSystem.ROOT, "[0-9]*")) {
             Set<String> sockets = new Proc(ProcFileSystem.self())

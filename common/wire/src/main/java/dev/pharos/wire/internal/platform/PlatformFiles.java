@@ -76,7 +76,7 @@ public final class PlatformFiles {
                 System.getLogger(PlatformFiles.class.getName())
                         .log(
                                 System.Logger.Level.WARNING,
-                                "cannot find the account {0}, so files with secrets get the access rights of their directory",
+                                "cannot find the account {0}, so private files get the rights of their directory",
                                 name);
                 return Optional.empty();
             }

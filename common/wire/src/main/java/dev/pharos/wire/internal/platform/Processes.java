@@ -26,7 +26,9 @@ public final class Processes {
         return OperatingSystem.isWindows() ? List.of("cmd.exe", "/c", line) : List.of("/bin/sh", "-c", line);
     }
 
-    /** Returns a command whose program Java can start. On Windows, Java finds only programs that end in {@code .exe}. */
+    /**
+     * Returns a command whose program Java can start. On Windows, Java finds only programs that end in {@code .exe}.
+     */
     public static List<String> resolve(List<String> command) {
         if (!OperatingSystem.isWindows()) {
             return command;

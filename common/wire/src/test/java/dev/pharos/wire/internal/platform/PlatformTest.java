@@ -88,7 +88,8 @@ final class PlatformTest {
             throws Exception {
         Path source = Files.writeString(
                 folder.resolve("Idle.java"),
-                "class Idle { public static void main(String[] a) throws Exception { Thread.currentThread().join(100_000); } }");
+                "class Idle { public static void main(String[] a) throws Exception {"
+                        + " Thread.currentThread().join(100_000); } }");
         DetachedProcess process = DetachedProcess.start(system, new ProcessBuilder(TestJvm.JAVA, source.toString()));
         try {
             DetachedProcess successor = new DetachedProcess(system, process.pid(), "1");
