@@ -4,5 +4,6 @@ setlocal
 set "launch_tool=etcdctl"
 call "%~dp0libexec\launch.cmd" etcdctl
 if errorlevel 1 exit /b 1
+set launch_arguments=%*
 %launch_java% %*
 exit /b %errorlevel%

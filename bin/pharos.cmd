@@ -18,6 +18,7 @@ set "PHAROS_JAVA_OPTS="
 :run
 call "%~dp0libexec\launch.cmd" "%launch_name%"
 if errorlevel 1 exit /b 1
+set launch_arguments=%*
 %launch_java% %*
 exit /b %errorlevel%
 

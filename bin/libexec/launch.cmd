@@ -12,9 +12,9 @@ rem With a full path, a java.exe in the current directory cannot run.
 set "launch_exe="
 for %%j in (java.exe) do set "launch_exe=%%~$PATH:j"
 if not defined JAVA_HOME goto check_version
-set "launch_exe=%JAVA_HOME%\bin\java.exe"
+set "launch_exe=%JAVA_HOME:"=%\bin\java.exe"
 if exist "%launch_exe%" goto check_version
-echo %launch_tool%: JAVA_HOME contains no Java runtime, but Pharos requires Java 17 or later: correct or unset it 1>&2
+echo %launch_tool%: cannot find "%launch_exe%": set JAVA_HOME to the directory of a JDK 17 or later, or unset it 1>&2
 exit /b 1
 :check_version
 set "launch_major=0"
@@ -41,7 +41,7 @@ set launch_java="%launch_exe%"
 if %launch_major% geq 24 set "launch_option_files=java24 %launch_option_files%"
 for %%f in (jvm %launch_option_files%) do call :add_options %%f
 if "%launch_module%"=="server" call :add_heap
-set launch_java=%launch_java% %PHAROS_JAVA_OPTS% -cp "%launch_jar%" %launch_main%
+set launch_java=%launch_java% -Dpharos.arguments-variable=launch_arguments %PHAROS_JAVA_OPTS% -cp "%launch_jar%" %launch_main%
 exit /b 0
 
 :find_program

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.backend;
 
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -77,6 +78,7 @@ public final class Backend implements RowReader, AutoCloseable {
     /** Loads RocksDB's native library: from {@code java.library.path} if it is there, otherwise from the jar. */
     private static void loadNativeLibrary() {
         try {
+            PlatformFiles.deleteUnpackedLibraries("librocksdbjni");
             RocksDB.loadLibrary();
         } catch (UnsatisfiedLinkError | RuntimeException missing) {
             throw new NativeLibraryException(missing);

@@ -3,11 +3,11 @@ package dev.pharos.runtime.process;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.wire.internal.platform.OperatingSystem;
 import dev.pharos.wire.internal.platform.ProcFileSystem;
+import dev.pharos.wire.internal.platform.Shell;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ public final class RawProcessArguments {
         if (all.size() > arguments.length) {
             return List.copyOf(all.subList(all.size() - arguments.length, all.size()));
         }
-        return Arrays.stream(arguments)
+        return Shell.typedArguments(arguments).stream()
                 .map(argument -> ByteText.of(argument.getBytes(JVM_CHARSET)))
                 .toList();
     }

@@ -1,6 +1,7 @@
 package dev.pharos.wire.internal.platform;
 
 import com.google.common.collect.Sets;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystems;
@@ -23,6 +24,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Creates files that only their owner can read, and syncs directories. */
 public final class PlatformFiles {
@@ -135,6 +138,20 @@ public final class PlatformFiles {
             Files.delete(to);
         }
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /**
+     * Deletes the copies of a native library that earlier processes unpacked into the temporary directory. On Windows,
+     * a process cannot delete its own. A recent copy may be about to be loaded, and one that is in use stays anyway.
+     */
+    public static void deleteUnpackedLibraries(String prefix) {
+        if (OperatingSystem.isWindows()) {
+            long newest = System.currentTimeMillis() - TimeUnit.MINUTES.toMillis(10);
+            Stream.ofNullable(new File(System.getProperty("java.io.tmpdir")).listFiles())
+                    .flatMap(Stream::of)
+                    .filter(file -> file.getName().matches(prefix + "\\d+\\.dll") && file.lastModified() < newest)
+                    .forEach(File::delete);
+        }
     }
 
     /** Returns whether a directory can be renamed while a file in it is open. */

@@ -1,7 +1,9 @@
 package dev.pharos.wire.internal.platform;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The syntax of the shells into which users paste the commands that Pharos prints. */
 public enum Shell {
@@ -48,6 +50,51 @@ public enum Shell {
                                 .replace("\0", "%~dp0") + "\"";
             case POWERSHELL -> "$env:" + name + " = '" + value.replace("'", "''") + "'";
         };
+    }
+
+    /**
+     * Returns the arguments as the user typed them. On Windows, {@code java.exe} expands wildcards and replaces the
+     * characters that the system's code page lacks, so the batch files also pass their command line in a variable.
+     */
+    public static List<String> typedArguments(String... fromJvm) {
+        return Optional.ofNullable(System.getProperty("pharos.arguments-variable"))
+                .map(System::getenv)
+                .map(Shell::splitWindowsCommandLine)
+                .orElseGet(() -> List.of(fromJvm));
+    }
+
+    /** Follows Microsoft's C runtime: backslashes escape only before a quote, and two quotes inside quotes are one. */
+    static List<String> splitWindowsCommandLine(String line) {
+        List<String> words = new ArrayList<>();
+        StringBuilder word = new StringBuilder();
+        boolean isInWord = false;
+        boolean isQuoted = false;
+        int backslashes = 0;
+        for (int i = 0; i < line.length(); i++) {
+            char next = line.charAt(i);
+            boolean isSeparator = !isQuoted && (next == ' ' || next == '\t');
+            if (next == '"') {
+                word.setLength(word.length() - (backslashes + 1) / 2);
+                if (backslashes % 2 == 1) {
+                    word.append('"');
+                } else if (isQuoted && line.startsWith("\"", i + 1)) {
+                    word.append(line.charAt(++i));
+                } else {
+                    isQuoted = !isQuoted;
+                }
+            } else if (!isSeparator) {
+                word.append(next);
+            } else if (isInWord) {
+                words.add(word.toString());
+                word.setLength(0);
+            }
+            isInWord = !isSeparator;
+            backslashes = next == '\\' ? backslashes + 1 : 0;
+        }
+        if (isInWord) {
+            words.add(word.toString());
+        }
+        return words;
     }
 
     /** Adds this shell's extension to the name of a script. */

@@ -63,6 +63,16 @@ final class PlatformTest {
     }
 
     @Test
+    void a_command_line_of_windows_is_split_without_expanding_anything() {
+        String line = """
+                put  *.txt "" "a b"c {\\"x\\":1} "C:\\d\\\\" "say ""hi""\" 日本\
+                """;
+
+        assertThat(Shell.splitWindowsCommandLine(line))
+                .containsExactly("put", "*.txt", "", "a bc", "{\"x\":1}", "C:\\d\\", "say \"hi\"", "日本");
+    }
+
+    @Test
     void netstat_is_understood_in_any_language() throws IOException {
         String output = """
                 Aktive Verbindungen
