@@ -61,7 +61,7 @@ public final class RecipeKeys {
 
     private RecipeKeys() {}
 
-    /** @param lease 0 for a key without a lease */
+    /** Returns the role of a key, whose lease is 0 if it has none. */
     public static Role roleOf(String key, long lease) {
         boolean isOwned = OWNED.matcher(key).matches();
         if (isReceipt(key)
