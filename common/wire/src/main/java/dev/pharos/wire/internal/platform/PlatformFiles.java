@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -25,10 +26,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** Creates files that only their owner can read, and syncs directories. */
 public final class PlatformFiles {
+    private static final int MAX_RENAME_ATTEMPTS = 15;
+
     private PlatformFiles() {}
 
     /** Returns the attributes with which a new file is private. */
@@ -137,7 +141,18 @@ public final class PlatformFiles {
                 && Files.isDirectory(to, LinkOption.NOFOLLOW_LINKS)) {
             Files.delete(to);
         }
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+                return;
+            } catch (AccessDeniedException inUse) {
+                // Windows refuses while a reader or a virus scanner has the file open.
+                if (!OperatingSystem.isWindows() || attempt == MAX_RENAME_ATTEMPTS) {
+                    throw inUse;
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10L * attempt));
+            }
+        }
     }
 
     /**
