@@ -131,7 +131,7 @@ public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change
         forEach(steps, key -> {});
     }
 
-    /** @param skippedContent gets the differing items, messages and counters that the undo leaves alone */
+    /** Also passes on the differing items, messages and counters that the undo leaves alone. */
     public void forEach(Consumer<Step> steps, Consumer<ByteString> skippedContent) {
         SortedSet<ByteString> inNeitherState = new TreeSet<>(KEY_ORDER);
         inNeitherState.addAll(change.deletedKeys());

@@ -1,6 +1,7 @@
 package dev.pharos.recovery.backup;
 
-import com.google.common.collect.Iterables;
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.MapDifference;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
@@ -69,7 +70,7 @@ record NewerState(SortedMap<Bytes, Long> counters, Optional<Accounts> accounts) 
                 .max(Comparator.naturalOrder())
                 .filter(value -> !value.equals(old.get(key)))
                 .ifPresent(value -> counters.put(key, value)));
-        Accounts accounts = Iterables.getLast(history).accounts();
+        Accounts accounts = history.get(history.size() - 1).accounts();
         return new NewerState(
                 counters,
                 Optional.of(accounts)
@@ -157,7 +158,10 @@ record NewerState(SortedMap<Bytes, Long> counters, Optional<Accounts> accounts) 
                 .forEach(name -> lines.add("the new user " + name + " could no longer log in"));
         users.entriesDiffering()
                 .forEach((name, user) -> lines.add(
-                        user.leftValue().getPassword().equals(user.rightValue().getPassword())
+                        requireNonNull(user.leftValue())
+                                        .getPassword()
+                                        .equals(requireNonNull(user.rightValue())
+                                                .getPassword())
                                 ? "the user " + name + " would have its earlier roles"
                                 : "the user " + name
                                         + " would have its earlier password, and the current one would fail"));

@@ -211,7 +211,7 @@ final class PageResponder implements AutoCloseable {
         try {
             confirmCurrentData().get();
         } catch (ExecutionException unconfirmed) {
-            throw explain(unconfirmed.getCause());
+            throw explain(Objects.requireNonNullElse(unconfirmed.getCause(), unconfirmed));
         }
     }
 
