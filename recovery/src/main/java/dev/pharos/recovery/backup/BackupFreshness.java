@@ -24,7 +24,7 @@ public record BackupFreshness(BackupReader.Source source, WorkDirectory work, Cl
     private static final String REMEDY = ". Start pharos backup, or check its log. If you take backups periodically,"
             + " specify their interval with --max-age";
 
-    /** @throws IllegalStateException if the backup ends earlier */
+    /** Throws an {@link IllegalStateException} if the backup ends before that age. */
     public void requireYoungerThan(Duration maxAge) throws IOException {
         Instant end;
         if (source.isFile()) {
