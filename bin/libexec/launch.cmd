@@ -37,7 +37,7 @@ echo %launch_tool%: cannot find pharos-%launch_module%-*.jar: unpack the distrib
 exit /b 1
 
 :choose_options
-set launch_java="%launch_exe%"
+set launch_java="%launch_exe%" -Djdk.console=java.base
 if %launch_major% geq 24 set "launch_option_files=java24 %launch_option_files%"
 for %%f in (jvm %launch_option_files%) do call :add_options %%f
 if "%launch_module%"=="server" call :add_heap

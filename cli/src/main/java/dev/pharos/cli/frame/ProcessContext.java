@@ -68,6 +68,7 @@ public record ProcessContext(
                 readSlowdown());
     }
 
+    @SuppressWarnings("SystemConsoleNull") // The batch file selects the JDK's basic console, which needs a terminal.
     private static Set<Stream> readTerminals() {
         // A batch file cannot tell. Passwords must still be hidden, and Java has a console if the input is a terminal.
         String numbers =
