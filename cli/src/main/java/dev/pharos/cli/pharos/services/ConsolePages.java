@@ -61,7 +61,7 @@ public record ConsolePages(Client client, Duration callTimeout) {
         }
     }
 
-    /** @throws ExitException if the page is for the role root */
+    /** Parses a page, or throws an {@link ExitException} if it is for the role root. */
     public static JsonObject parse(String page) {
         JsonObject data = JsonParser.parseString(page).getAsJsonObject();
         if (data.has("needsRoot")) {
