@@ -635,6 +635,12 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <executions>
               <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <useModulePath>false</useModulePath>
+                </configuration>
+              </execution>
+              <execution>
                 <id>module-descriptor</id>
                 <phase>prepare-package</phase>
                 <goals>
@@ -651,6 +657,12 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <useModulePath>false</useModulePath>
+            </configuration>
           </plugin>
           <plugin>
             <artifactId>maven-jar-plugin</artifactId>
