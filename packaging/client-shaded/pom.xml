@@ -296,6 +296,8 @@
             <id>default-test</id>
             <phase>integration-test</phase>
             <configuration>
+              <!-- The reduced POM makes the build directory the base directory of the project. -->
+              <workingDirectory>${maven.multiModuleProjectDirectory}/packaging/client-shaded</workingDirectory>
               <systemPropertyVariables>
                 <pharos.shaded.jar>${project.build.directory}/${project.build.finalName}.jar</pharos.shaded.jar>
                 <pharos.old.libraries>${project.build.directory}/old</pharos.old.libraries>
