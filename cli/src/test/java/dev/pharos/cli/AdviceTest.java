@@ -1,5 +1,6 @@
 package dev.pharos.cli;
 
+import static dev.pharos.cli.Advice.commandIn;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -26,6 +27,7 @@ import dev.pharos.kvstore.backend.BackendCursor;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.backend.RowBatch;
 import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.server.diagnostics.ClusterProblem;
 import dev.pharos.server.diagnostics.ProblemKind;
 import dev.pharos.server.embedded.LocalServer;
@@ -53,8 +55,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -143,13 +143,6 @@ final class AdviceTest {
         Process shell = builder.start();
         String output = new String(shell.getInputStream().readAllBytes(), UTF_8);
         assertThat(shell.waitFor()).as("%s: %s", line, output).isZero();
-    }
-
-    /** Returns the command in a message, from its first words to the end of the line or of the parenthesis. */
-    private static String commandIn(String message, String firstWords) {
-        Matcher command = Pattern.compile(Pattern.quote(firstWords) + "[^\n)]*").matcher(message);
-        assertThat(command.find()).as("%s in: %s", firstWords, message).isTrue();
-        return command.group();
     }
 
     /** Repeats a query until its output recommends a command, and returns that command. */
@@ -249,6 +242,33 @@ final class AdviceTest {
         });
         assertThat(succeed("etcdctl get a --print-value-only")).isEqualTo("1\n");
         assertThat(succeed("etcdctl member list")).hasLineCount(2).doesNotContain(corrupt.peerUrl());
+    }
+
+    @Test
+    @Tag("long")
+    void a_member_that_was_restored_alone_rejoins_its_cluster() throws Exception {
+        startSecured(3);
+        LocalServer restored = site.cluster.followers().get(0);
+        String founders = site.cluster.members().stream()
+                .map(member -> member.address().name() + "=" + member.peerUrl())
+                .collect(Collectors.joining(","));
+        environment.put("ETCDCTL_ENDPOINTS", site.cluster.leader().endpoint());
+        succeed("etcdctl snapshot save " + folder.resolve("backup"));
+        succeed("etcdctl put later 1");
+        restored.stop();
+        DurableDirectories.remove(restored.dataDir());
+        succeed("pharos restore --lease-wait 0s --from %s --data-dir %s --initial-cluster %s"
+                .formatted(folder.resolve("backup"), folder.resolve("restored"), founders));
+        Files.move(folder.resolve("restored").resolve(restored.address().name()), restored.dataDir());
+
+        String message = catchThrowable(restored::start).getMessage();
+        changeMembers(commandIn(message, "etcdctl member remove"));
+        changeMembers(commandIn(message, "etcdctl member add"));
+        DurableDirectories.remove(restored.dataDir());
+        restored.start("--initial-cluster-state=existing");
+
+        assertThat(succeed("etcdctl get later", Map.of("ETCDCTL_ENDPOINTS", restored.endpoint())))
+                .contains("later");
     }
 
     private static void changeFirstValue(LocalServer stopped) {

@@ -44,6 +44,7 @@ import dev.pharos.server.cluster.bootstrap.Bootstrap;
 import dev.pharos.server.cluster.bootstrap.Bootstrap.BootstrapSources;
 import dev.pharos.server.cluster.bootstrap.Bootstrap.MemberRemovedException;
 import dev.pharos.server.cluster.bootstrap.LeaseWait;
+import dev.pharos.server.cluster.bootstrap.LostEntriesException;
 import dev.pharos.server.cluster.bootstrap.OneTimeBootstrap;
 import dev.pharos.server.cluster.bootstrap.RaftNodeFactory;
 import dev.pharos.server.cluster.bootstrap.RestoreCheck;
@@ -379,7 +380,12 @@ public final class KvServer implements AutoCloseable {
 
     private LeadershipListener createLeadershipListener() {
         return new LeadershipListener(
-                store.replicatedState().leases(), options.raft().election(), metrics, log, onFailure);
+                store.replicatedState().leases(),
+                options.raft().election(),
+                metrics,
+                log,
+                onFailure,
+                heartbeat -> onFailure.accept(new LostEntriesException(heartbeat, options)));
     }
 
     /** Starts applying committed entries. */

@@ -13,6 +13,7 @@ import dev.pharos.server.api.v2.V2Client;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.disk.DirectoryTrees;
 import dev.pharos.wire.proto.etcdserverpb.SnapshotRequest;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -115,7 +115,7 @@ class RestoredMemberTest {
             LocalServer member = cluster.followers().get(0);
             member.stop();
             Path copy = home.resolve("copy");
-            copy(member.dataDir(), copy);
+            DirectoryTrees.copy(member.dataDir(), copy);
             member.start();
             try (LocalClusterClient client = new LocalClusterClient(member)) {
                 client.kv().put(put("a", "1"));
@@ -123,7 +123,7 @@ class RestoredMemberTest {
             }
             member.stop();
             DurableDirectories.remove(member.dataDir());
-            copy(copy, member.dataDir());
+            DirectoryTrees.copy(copy, member.dataDir());
 
             Thread starting = new Thread(() -> startUntilInterrupted(member), "start");
             starting.start();
@@ -143,14 +143,6 @@ class RestoredMemberTest {
             member.start();
         } catch (InterruptedException | RuntimeException ended) {
             assertThat(member.isRunning()).isFalse();
-        }
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.pharos.cli.launch;
 
+import static dev.pharos.cli.Advice.commandIn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,6 +57,10 @@ final class InitTest {
 
     private Ended cluster(String line) throws InterruptedException {
         return pharos("cluster --dir ./prod " + line);
+    }
+
+    private String follow(String advice) throws InterruptedException {
+        return succeed(pharos(advice.substring("pharos ".length())));
     }
 
     private static String succeed(Ended ended) {
@@ -304,12 +309,13 @@ final class InitTest {
         kill("m2");
         Await.until(
                 () -> cluster("recover").out().contains("1 of 3 voting members respond, and m3 has the most complete"));
+        String recovery = commandIn(succeed(cluster("recover")), "pharos cluster recover");
         stop();
-        recoverFromThirdMemberAndRetireIt();
+        follow(recovery.replace("DATA-DIRECTORY", "./m3/data") + " --yes --lease-wait 0s");
+        growFromThirdMemberAndRetireIt();
     }
 
-    private void recoverFromThirdMemberAndRetireIt() throws Exception {
-        succeed(pharos("cluster recover --yes --lease-wait 0s --data-dir ./m3/data"));
+    private void growFromThirdMemberAndRetireIt() throws Exception {
         start("m3");
         succeed(cluster("status --wait 3m"));
         for (int repeated = 0; repeated < 2; repeated++) {
@@ -330,5 +336,46 @@ final class InitTest {
         succeed(shell.shell(asPeer.formatted("m3") + "; cp prod/m1/tls/* m1/tls"));
         Await.until(() -> shell.shell(asPeer.formatted("m3")).exitCode() != 0);
         succeed(shell.shell(asPeer.formatted("m1")));
+    }
+
+    @Test
+    @Tag("long")
+    void the_printed_commands_grow_a_cluster_move_a_member_and_replace_outdated_data() throws Exception {
+        succeed(pharos("init --out ./prod " + address(1) + " " + address(2).replace(".1:", ".2:")));
+        shell.set("PHAROS_CLUSTER_DIR", "");
+        shell.set("PHAROS_CREDENTIALS", folder + "/prod/admin.credentials");
+        install("m1");
+        install("m2");
+        succeed(pharos("cluster status --wait 3m"));
+
+        String added = follow(commandIn(diagnosis(), "pharos cluster add").replace("NAME=HOST", address(3)));
+        String wait = commandIn(added, "pharos cluster status");
+        install("m3");
+        follow(wait);
+        Await.until(() -> !diagnosis().contains("pharos cluster add"));
+
+        String elsewhere = address(3).replace(".1:", ".3:");
+        String move = commandIn(diagnosis(), "pharos cluster move").replace("NAME=HOST", elsewhere);
+        assertRefused(pharos("cluster add " + elsewhere), move);
+        follow(move);
+        kill("m3");
+        succeed(shell.shell("cp -r prod/m3 .; cp -r m3/data outdated"));
+        start("m3");
+        follow(wait);
+        assertThat(diagnosis()).doesNotContain("pharos cluster move");
+
+        kill("m3");
+        succeed(shell.shell("rm -r m3/data; mv outdated m3/data"));
+        start("m3");
+        awaitLog("m3", "outdated copy");
+        kill("m3");
+        follow(commandIn(Files.readString(folder.resolve("m3.log")), "pharos cluster replace") + " --yes");
+        succeed(shell.shell("rm -r m3/data"));
+        start("m3");
+        follow(wait);
+    }
+
+    private String diagnosis() throws InterruptedException {
+        return pharos("doctor --quick --production").out();
     }
 }

@@ -25,6 +25,7 @@ public final class RestoreCheck {
     private static final int ATTEMPTS_PER_LOG_LINE = 50;
 
     private final Optional<RestoredFromBackup> restored;
+    private final ServerOptions options;
     private final DataDir dir;
     private final PeerClient others;
     private final ServerLog log;
@@ -32,6 +33,7 @@ public final class RestoreCheck {
     public RestoreCheck(ServerOptions options, DataDir dir, PeerClient others, ServerLog log) {
         boolean isAlone = options.member().forceNewCluster();
         this.restored = isAlone ? Optional.empty() : dir.restored();
+        this.options = options;
         this.dir = dir;
         this.others = others;
         this.log = log;
@@ -107,18 +109,13 @@ public final class RestoreCheck {
     }
 
     private ServerStartException conflict(ClusterMember self, RemoteCluster remote, String reason) {
-        String removeCommand = remote.members().stream()
+        Optional<Long> formerId = remote.members().stream()
                 .filter(member -> member.peerUrls().equals(self.peerUrls()))
-                .map(member -> "`etcdctl member remove " + member.hexId() + "`, ")
-                .findFirst()
-                .orElse("");
+                .map(ClusterMember::id)
+                .findFirst();
         return new ServerStartException("the data in " + dir.root()
                 + " was restored from a backup, but the other members were not restored from the same backup: they "
-                + reason + ". To rejoin the cluster, run " + removeCommand
-                + "`etcdctl member add "
-                + self.name() + " --peer-urls=" + String.join(",", self.peerUrls())
-                + "`, then start this member with an empty"
-                + " data directory and --initial-cluster-state=existing. To restore the whole cluster instead,"
+                + reason + ". " + RejoinAdvice.of(options, formerId) + ". To restore the whole cluster instead,"
                 + " stop all members, restore the backup on each member, and start them again");
     }
 }

@@ -9,7 +9,6 @@ import dev.pharos.raft.model.RaftEvent.RoleChanged;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.statemachine.RaftObserver;
-import dev.pharos.server.cluster.bootstrap.LostEntriesException;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.ServerMetrics;
 import java.time.Duration;
@@ -31,6 +30,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
     private final ServerMetrics metrics;
     private final ServerLog log;
     private final Consumer<Throwable> onFailure;
+    private final Consumer<Heartbeat> onLostEntries;
     private volatile Instant leaderSince = Instant.now();
     private long leader;
     private long leadingTerm;
@@ -54,12 +54,14 @@ public final class LeadershipListener implements RaftObserver, TermListener {
             Duration electionTimeout,
             ServerMetrics metrics,
             ServerLog log,
-            Consumer<Throwable> onFailure) {
+            Consumer<Throwable> onFailure,
+            Consumer<Heartbeat> onLostEntries) {
         this.leases = leases;
         this.electionTimeout = electionTimeout;
         this.metrics = metrics;
         this.log = log;
         this.onFailure = onFailure;
+        this.onLostEntries = onLostEntries;
     }
 
     @Override
@@ -86,7 +88,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
     private void onImpossibleHeartbeat(Heartbeat heartbeat) {
         impossibleHeartbeats++;
         if (impossibleHeartbeats == MAX_IMPOSSIBLE_HEARTBEATS) {
-            onFailure.accept(new LostEntriesException(heartbeat));
+            onLostEntries.accept(heartbeat);
         }
     }
 

@@ -31,7 +31,8 @@ final class LeadershipListenerTest {
             Duration.ZERO,
             new ServerMetrics(MetricsDetail.BASIC),
             ServerLog.into(new ByteArrayOutputStream(), LogLevel.INFO, LogFormat.JSON, Clock.systemUTC()),
-            failure -> {});
+            failure -> {},
+            heartbeat -> {});
 
     @Test
     void the_second_leader_after_a_restart_of_all_members_keeps_the_grace_of_the_leases() {
