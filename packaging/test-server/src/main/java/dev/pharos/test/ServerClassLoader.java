@@ -35,6 +35,8 @@ final class ServerClassLoader extends URLClassLoader {
     private static final String LIBRARIES = "/META-INF/pharos-server/";
     private static final String ROCKSDB = "rocksdb/";
     private static final Duration UNUSED_VERSION_RETENTION = Duration.ofDays(30);
+    private static final int WRITABLE_BY_OTHERS = 0002;
+    private static final int STICKY = 01000;
 
     static {
         registerAsParallelCapable();
@@ -52,6 +54,11 @@ final class ServerClassLoader extends URLClassLoader {
     }
 
     static ClassLoader create() {
+        String cache = System.getenv("PHAROS_CACHE_DIR");
+        return create(cache == null ? Path.of(System.getProperty("user.home"), ".pharos", "cache") : Path.of(cache));
+    }
+
+    static ServerClassLoader create(Path cache) {
         try {
             Map<String, byte[]> jars = new LinkedHashMap<>();
             CRC32C checksum = new CRC32C();
@@ -62,7 +69,7 @@ final class ServerClassLoader extends URLClassLoader {
                 checksum.update(content);
                 jars.put(name, content);
             }
-            Path directory = directoryFor(Long.toHexString(checksum.getValue()));
+            Path directory = directoryFor(cache, Long.toHexString(checksum.getValue()));
             List<URL> urls = new ArrayList<>();
             for (Map.Entry<String, byte[]> jar : jars.entrySet()) {
                 urls.add(store(directory.resolve(jar.getKey()), jar.getValue())
@@ -86,25 +93,43 @@ final class ServerClassLoader extends URLClassLoader {
         }
     }
 
-    /** Never uses a predictable name in the shared temporary directory, where another user could plant code. */
-    private static Path directoryFor(String version) throws IOException {
-        String cache = System.getenv("PHAROS_CACHE_DIR");
-        Path root = cache == null ? Path.of(System.getProperty("user.home"), ".pharos", "cache") : Path.of(cache);
+    /** Falls back to a new temporary directory if another user could plant code in the cache. */
+    private static Path directoryFor(Path root, String version) throws IOException {
         if (root.isAbsolute()) {
             try {
                 Path versions = Files.createDirectories(
-                        Files.createDirectories(root, ownerOnly(root)).resolve("test-server"), ownerOnly(root));
+                                Files.createDirectories(root, ownerOnly(root)).resolve("test-server"), ownerOnly(root))
+                        .toRealPath();
+                requireTrusted(versions);
                 Path directory = Files.createDirectories(versions.resolve(version));
                 Files.setLastModifiedTime(directory, FileTime.from(Instant.now()));
                 deleteUnused(versions);
                 return directory;
-            } catch (IOException unwritable) {
+            } catch (IOException unusable) {
                 // As in a container whose user has no home directory.
             }
         }
         Path temporary = Files.createTempDirectory("pharos-test-server");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(temporary.toFile())));
         return temporary;
+    }
+
+    /** Requires that only this user and root can change a directory, or replace it through one of its parents. */
+    private static void requireTrusted(Path directory) throws IOException {
+        if (!directory.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+            return;
+        }
+        // In a container, the user may have no name.
+        Path own = Files.createTempFile("pharos-owner", "");
+        List<Object> trustedUsers = List.of(0, Files.getAttribute(own, "unix:uid"));
+        Files.delete(own);
+        for (Path path = directory; path != null; path = path.getParent()) {
+            int mode = (Integer) Files.getAttribute(path, "unix:mode");
+            boolean isOpen = (mode & WRITABLE_BY_OTHERS) != 0 && ((mode & STICKY) == 0 || path.equals(directory));
+            if (isOpen || !trustedUsers.contains(Files.getAttribute(path, "unix:uid"))) {
+                throw new IOException("another user can change " + path);
+            }
+        }
     }
 
     /** On Windows, a user's profile is private already. */
@@ -119,7 +144,7 @@ final class ServerClassLoader extends URLClassLoader {
     private static void deleteUnused(Path versions) {
         long oldest = Instant.now().minus(UNUSED_VERSION_RETENTION).toEpochMilli();
         Stream.of(Objects.requireNonNullElse(versions.toFile().listFiles(), new File[0]))
-                .filter(version -> version.lastModified() < oldest)
+                .filter(version -> version.lastModified() < oldest && !Files.isSymbolicLink(version.toPath()))
                 .forEach(ServerClassLoader::delete);
     }
 
