@@ -23,6 +23,7 @@ import dev.pharos.haproxy.sync.Synchronizer;
 import dev.pharos.haproxy.sync.Synchronizer.RoundResult;
 import dev.pharos.haproxy.sync.Synchronizer.SyncPipeline;
 import dev.pharos.runtime.http.HttpService;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import dev.pharos.wire.internal.platform.Systemd;
 import java.io.Closeable;
 import java.io.IOException;
@@ -30,7 +31,6 @@ import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -290,7 +290,7 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
             Path aside = file.resolveSibling(file.getFileName() + ".new");
             try {
                 Files.writeString(aside, report.json());
-                Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                PlatformFiles.rename(aside, file);
             } catch (IOException failure) {
                 LOG.log(System.Logger.Level.DEBUG, "cannot write the status file: {0}", failure.toString());
             }

@@ -3,10 +3,10 @@ package dev.pharos.haproxy.files;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -96,7 +96,7 @@ public final class GenerationStore {
         List<String> paths = files.stream().map(file -> file.path().toString()).toList();
         Files.writeString(
                 aside.resolve(ABOUT), JSON.toJson(new Metadata(next.at().toString(), revision, story, paths)));
-        Files.move(aside, place(number), StandardCopyOption.ATOMIC_MOVE);
+        PlatformFiles.rename(aside, place(number));
         for (long old : numbers().stream().skip(kept).toList()) {
             delete(place(old));
         }

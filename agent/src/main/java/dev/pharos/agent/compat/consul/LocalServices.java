@@ -40,7 +40,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -252,7 +251,7 @@ public final class LocalServices implements AutoCloseable {
                     .forEach(check -> checks.put(check.state().id(), check));
             ConsulService service = fields.has("Service") ? ConsulService.parse(fields.object("Service")) : null;
             Entry entry = new Entry(service, checks, fields.text("Token"));
-            Files.move(file, fileOf(entry.key()), StandardCopyOption.ATOMIC_MOVE);
+            PlatformFiles.rename(file, fileOf(entry.key()));
             return Optional.of(entry);
         } catch (IOException | RuntimeException unreadable) {
             LOG.log(Level.WARNING, "cannot load {0}; register its service again, or delete it: {1}", file, unreadable);

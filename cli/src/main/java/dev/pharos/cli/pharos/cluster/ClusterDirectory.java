@@ -8,6 +8,7 @@ import dev.pharos.runtime.process.CertificateAuthority;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.ByteText;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import dev.pharos.wire.internal.platform.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -111,7 +112,9 @@ final class ClusterDirectory {
         while (Files.exists(removed.resolve(member.getFileName() + "." + number))) {
             number++;
         }
-        return Files.move(member, removed.resolve(member.getFileName() + "." + number));
+        Path target = removed.resolve(member.getFileName() + "." + number);
+        PlatformFiles.rename(member, target);
+        return target;
     }
 
     String endpoints() throws IOException {
@@ -200,7 +203,7 @@ final class ClusterDirectory {
                 draft.resolve("member.pem"),
                 draft.resolve("member.key"));
         NewPassword.inFile(draft.resolve("root-password"));
-        Files.move(draft, root.resolve("security"));
+        PlatformFiles.rename(draft, root.resolve("security"));
     }
 
     Path rootPassword() {

@@ -16,11 +16,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A directory of the file system. It and its files are accessible only to their owner (0700 and 0600). */
 public final class FileSystemDisk implements Disk {
+    private static final int MAX_RENAME_ATTEMPTS = 15;
+
     private static final String LOCK_NAME = "lock";
 
     /**
@@ -107,14 +111,22 @@ public final class FileSystemDisk implements Disk {
 
     @Override
     public void rename(String from, String to) {
-        try {
-            Files.move(
-                    directory.resolve(from),
-                    directory.resolve(to),
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
-        } catch (IOException e) {
-            throw StorageException.io("renaming", directory.resolve(from).toString(), e);
+        Path source = directory.resolve(from);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                Files.move(
+                        source,
+                        directory.resolve(to),
+                        StandardCopyOption.ATOMIC_MOVE,
+                        StandardCopyOption.REPLACE_EXISTING);
+                return;
+            } catch (IOException e) {
+                // Windows refuses while a virus scanner has the file open.
+                if (!isOnWindows(source) || !Files.exists(source) || attempt == MAX_RENAME_ATTEMPTS) {
+                    throw StorageException.io("renaming", source.toString(), e);
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10L * attempt));
+            }
         }
     }
 
@@ -183,9 +195,13 @@ public final class FileSystemDisk implements Disk {
         return lock;
     }
 
+    private static boolean isOnWindows(Path path) {
+        return path.getFileSystem().getSeparator().equals("\\");
+    }
+
     /** Java cannot open a directory on Windows, where members run only for development. */
     private static void sync(Path directory) throws IOException {
-        if (directory.getFileSystem().getSeparator().equals("\\")) {
+        if (isOnWindows(directory)) {
             return;
         }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {

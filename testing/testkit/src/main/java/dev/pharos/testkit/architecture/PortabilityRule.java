@@ -9,7 +9,7 @@ final class PortabilityRule implements ArchitectureRule {
     private static final Pattern EXEMPT =
             Pattern.compile("(^|/)platform/|/FileSystemDisk\\.java$|/(testkit|testservers|demo)/");
 
-    private static final Pattern SPECIFIC = Pattern.compile("PosixFile\\w+|separatorChar"
+    private static final Pattern SPECIFIC = Pattern.compile("PosixFile\\w+|separatorChar|ATOMIC_MOVE"
             + "|\"(/proc\\b|/sys/|/dev/(?!pharos)|/bin/|os\\.name|sun\\.misc\\."
             + "|(setsid|flock|systemd-notify)\"|(kill|sh|bash)\",\\s*\"-)");
 

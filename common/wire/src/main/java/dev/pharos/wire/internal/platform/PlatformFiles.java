@@ -4,7 +4,7 @@ import com.google.common.collect.Sets;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -145,9 +145,9 @@ public final class PlatformFiles {
             try {
                 Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
                 return;
-            } catch (AccessDeniedException inUse) {
-                // Windows refuses while a reader or a virus scanner has the file open.
-                if (!OperatingSystem.isWindows() || attempt == MAX_RENAME_ATTEMPTS) {
+            } catch (FileSystemException inUse) {
+                // Windows refuses while a reader or a virus scanner has one of the files open.
+                if (!OperatingSystem.isWindows() || !Files.exists(from) || attempt == MAX_RENAME_ATTEMPTS) {
                     throw inUse;
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10L * attempt));
