@@ -85,9 +85,10 @@ record BuildSourceTree(Path root, String tool, String module) {
         if (changed <= builtMillis) {
             return;
         }
-        if (isInUse()) {
+        boolean hasFailed = changed <= failed.toFile().lastModified();
+        if (!hasFailed && isInUse()) {
             say("the sources have changed; using the last build until its running programs have ended");
-        } else if (changed <= failed.toFile().lastModified() || !build("the sources have changed; rebuilding")) {
+        } else if (hasFailed || !build("the sources have changed; rebuilding")) {
             Files.setLastModifiedTime(Files.writeString(failed, ""), now);
             say("the changed sources cannot be built (see " + target("build.log") + "); using the last build");
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.runtime.process.BuildInfo;
 import dev.pharos.runtime.process.ToolLogging;
+import dev.pharos.wire.internal.platform.Shell;
 import dev.pharos.wire.internal.platform.Systemd;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -31,7 +32,7 @@ public final class AgentMain {
         System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host,connection");
         configureLog();
         try {
-            List<String> words = List.of(arguments);
+            List<String> words = Shell.typedArguments(arguments);
             CommandLine commandLine =
                     AgentCommand.parse(words.subList(words.indexOf("agent") == 0 ? 1 : 0, words.size()));
             if (commandLine.isUsageHelpRequested()) {

@@ -12,6 +12,7 @@ import dev.pharos.server.observation.log.JulBridge;
 import dev.pharos.server.observation.log.LogOptions;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.internal.platform.OperatingSystem;
+import dev.pharos.wire.internal.platform.Shell;
 import java.io.PrintStream;
 import java.security.Security;
 import java.time.Duration;
@@ -29,7 +30,7 @@ public final class ServerMain {
         shortenDnsCacheTtl();
         Map<String, String> environment = System.getenv();
         // Help, version and configuration errors go to the terminal; everything else goes to the log.
-        List<String> flags = List.of(arguments);
+        List<String> flags = Shell.typedArguments(arguments);
         ConfigReader.read(flags.subList(flags.indexOf("server") == 0 ? 1 : 0, flags.size()), environment)
                 .accept(new ConfigResultHandler(environment, System.out, System.err));
     }

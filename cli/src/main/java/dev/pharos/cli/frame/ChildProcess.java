@@ -50,7 +50,7 @@ public final class ChildProcess {
         runningCommand.err().flush();
         List<String> words =
                 command.stream().map(RawProcessArguments::encodeForChild).toList();
-        ProcessBuilder builder = new ProcessBuilder(Processes.resolve(words)).inheritIO();
+        ProcessBuilder builder = Processes.builderFor(words).inheritIO();
         // If the launcher has replaced LC_ALL for this JVM, the user's command gets the original value back.
         String original = System.getProperty("pharos.original-lc-all");
         if (original != null) {

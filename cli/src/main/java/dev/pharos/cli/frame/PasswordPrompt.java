@@ -4,6 +4,7 @@ import dev.pharos.cli.frame.ProcessContext.Stream;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.process.RawProcessArguments;
 import dev.pharos.runtime.text.ByteText;
+import dev.pharos.wire.internal.platform.OperatingSystem;
 import dev.pharos.wire.internal.tls.PemFiles;
 import java.io.Console;
 
@@ -30,7 +31,7 @@ public final class PasswordPrompt {
         if (typed == null) {
             throw ExitException.error("EOF");
         }
-        return ByteText.of(new String(typed).getBytes(console.charset()));
+        return ByteText.of(new String(typed).getBytes(OperatingSystem.encodingOfInput(console.charset())));
     }
 
     /**

@@ -1,8 +1,8 @@
 package dev.pharos.cli.frame;
 
 import dev.pharos.runtime.process.RawProcessArguments;
-import dev.pharos.wire.internal.platform.OperatingSystem;
 import dev.pharos.wire.internal.platform.ProcFileSystem;
+import dev.pharos.wire.internal.platform.Shell;
 import java.io.BufferedInputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -68,11 +68,8 @@ public record ProcessContext(
                 readSlowdown());
     }
 
-    @SuppressWarnings("SystemConsoleNull") // The batch file selects the JDK's basic console, which needs a terminal.
     private static Set<Stream> readTerminals() {
-        // A batch file cannot tell. Passwords must still be hidden, and Java has a console if the input is a terminal.
-        String numbers =
-                System.getProperty(TERMINALS, OperatingSystem.isWindows() && System.console() != null ? "0" : "");
+        String numbers = System.getProperty(TERMINALS, Shell.guessTerminals());
         Set<Stream> terminals = EnumSet.noneOf(Stream.class);
         for (Stream stream : Stream.values()) {
             if (numbers.contains(String.valueOf(stream.number))) {

@@ -36,7 +36,7 @@ record SupervisedProcess(RunningCommand runningCommand, RegistrationReporter rep
             reporter.deregister();
         } finally {
             // Also after an exception: nothing else would stop the command.
-            process.destroy();
+            Processes.terminate(process.toHandle());
         }
         int status = process.waitFor();
         if (status != 0) {

@@ -5,7 +5,6 @@ import dev.pharos.wire.internal.platform.OperatingSystem;
 import dev.pharos.wire.internal.platform.ProcFileSystem;
 import dev.pharos.wire.internal.platform.Shell;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -18,16 +17,14 @@ import java.util.Map;
  * again.
  */
 public final class RawProcessArguments {
-    /** Windows passes text instead of bytes, so keys and values become UTF-8 there, as with etcd's tools. */
-    private static final Charset JVM_CHARSET = OperatingSystem.isWindows()
-            ? StandardCharsets.UTF_8
-            : Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
+    private static final Charset JVM_CHARSET =
+            OperatingSystem.encodingOfInput(Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8")));
 
     /**
      * The encoding of the environment, and of arguments for child processes. Java 17 and older use the default charset.
      */
     private static final Charset CHILD_CHARSET =
-            Runtime.version().feature() < 18 && !OperatingSystem.isWindows() ? Charset.defaultCharset() : JVM_CHARSET;
+            Runtime.version().feature() < 18 ? OperatingSystem.encodingOfInput(Charset.defaultCharset()) : JVM_CHARSET;
 
     private RawProcessArguments() {}
 

@@ -98,13 +98,7 @@ public record DetachedProcess(OperatingSystem system, long pid, String startTime
         if (system != OperatingSystem.WINDOWS) {
             signal("KILL");
         } else if (state() != State.ENDED) {
-            // A batch file cannot replace itself with a program, so the program is its child.
-            ProcessHandle.of(pid).ifPresent(script -> {
-                List<ProcessHandle> programs = script.descendants().toList();
-                programs.forEach(ProcessHandle::destroyForcibly);
-                programs.forEach(program -> program.onExit().join());
-                script.destroyForcibly();
-            });
+            ProcessHandle.of(pid).ifPresent(Processes::terminate);
         }
     }
 

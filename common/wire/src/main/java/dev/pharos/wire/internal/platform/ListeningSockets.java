@@ -55,7 +55,13 @@ public interface ListeningSockets {
                         "-iTCP",
                         "-sTCP:LISTEN",
                         "-Fn"));
-            case WINDOWS -> () -> parseNetstat(Processes.outputOf("netstat.exe", "-ano"), pid);
+            // Without a full path, Windows would search the current directory first.
+            case WINDOWS ->
+                () -> parseNetstat(
+                        Processes.outputOf(
+                                System.getenv().getOrDefault("SystemRoot", "C:\\Windows") + "\\System32\\netstat.exe",
+                                "-ano"),
+                        pid);
         };
     }
 

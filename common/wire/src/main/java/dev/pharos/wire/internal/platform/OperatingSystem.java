@@ -1,6 +1,8 @@
 package dev.pharos.wire.internal.platform;
 
 import java.io.File;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -30,6 +32,14 @@ public enum OperatingSystem {
             return "windows";
         }
         return NAME.startsWith("mac") ? "darwin" : NAME;
+    }
+
+    /**
+     * Returns the encoding in which typed text becomes keys, values and passwords. Windows passes text instead of
+     * bytes, so it is always UTF-8 there, as with etcd's tools.
+     */
+    public static Charset encodingOfInput(Charset ofLocale) {
+        return isWindows() ? StandardCharsets.UTF_8 : ofLocale;
     }
 
     /** Returns the file that is always empty. */

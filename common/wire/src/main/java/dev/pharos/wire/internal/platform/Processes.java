@@ -26,10 +26,25 @@ public final class Processes {
         return OperatingSystem.isWindows() ? List.of("cmd.exe", "/c", line) : List.of("/bin/sh", "-c", line);
     }
 
-    /**
-     * Returns a command whose program Java can start. On Windows, Java finds only programs that end in {@code .exe}.
-     */
-    public static List<String> resolve(List<String> command) {
+    /** Prepares a user's command, which does not inherit the command line of this program. */
+    public static ProcessBuilder builderFor(List<String> command) {
+        ProcessBuilder builder = new ProcessBuilder(resolve(command));
+        Shell.argumentsVariable().ifPresent(builder.environment()::remove);
+        return builder;
+    }
+
+    /** Asks a process to end. On Windows it is killed with its children, because it may be only a batch file. */
+    public static void terminate(ProcessHandle process) {
+        if (OperatingSystem.isWindows()) {
+            List<ProcessHandle> programs = process.descendants().toList();
+            programs.forEach(ProcessHandle::destroyForcibly);
+            programs.forEach(program -> program.onExit().join());
+        }
+        process.destroy();
+    }
+
+    /** On Windows, Java finds only programs that end in {@code .exe}. */
+    private static List<String> resolve(List<String> command) {
         if (!OperatingSystem.isWindows()) {
             return command;
         }

@@ -57,10 +57,21 @@ public enum Shell {
      * characters that the system's code page lacks, so the batch files also pass their command line in a variable.
      */
     public static List<String> typedArguments(String... fromJvm) {
-        return Optional.ofNullable(System.getProperty("pharos.arguments-variable"))
+        return argumentsVariable()
                 .map(System::getenv)
                 .map(Shell::splitWindowsCommandLine)
                 .orElseGet(() -> List.of(fromJvm));
+    }
+
+    /** Returns the name of the variable with the command line, which may contain a password. */
+    static Optional<String> argumentsVariable() {
+        return Optional.ofNullable(System.getProperty("pharos.arguments-variable"));
+    }
+
+    /** Returns the numbers of the standard streams that are terminals, if a launcher cannot tell. */
+    @SuppressWarnings("SystemConsoleNull") // The batch files select the JDK's basic console, which needs a terminal.
+    public static String guessTerminals() {
+        return OperatingSystem.isWindows() && System.console() != null ? "0" : "";
     }
 
     /** Follows Microsoft's C runtime: backslashes escape only before a quote, and two quotes inside quotes are one. */
