@@ -37,7 +37,7 @@ public final class RestorePlan {
 
     private final StoreImage image;
     private final List<String> remarks = new ArrayList<>();
-    private NewerState kept = NewerState.NONE;
+    private ChangesAfterRestorePoint kept = ChangesAfterRestorePoint.NONE;
     private Duration leaseWait = Duration.ZERO;
 
     /** What happens to the changes after the restored point. */
@@ -92,18 +92,19 @@ public final class RestorePlan {
                 .filter(later -> later.revision() >= image.revision())
                 .forEach(history::add);
         RestorePlan plan = new RestorePlan(image);
-        plan.choose(NewerState.of(history), options);
+        plan.choose(ChangesAfterRestorePoint.of(history), options);
         return plan.finish(history, options.leaseWait());
     }
 
-    private void choose(NewerState newer, Options options) {
-        Map<Bytes, Long> old = NewerState.valuesIn(image, newer.counters().keySet());
+    private void choose(ChangesAfterRestorePoint newer, Options options) {
+        Map<Bytes, Long> old =
+                ChangesAfterRestorePoint.valuesIn(image, newer.counters().keySet());
         List<String> counters = new ArrayList<>();
         newer.counters()
                 .forEach((key, value) -> counters.add(
                         key.toUtf8() + " would go back from " + value + " to " + old.getOrDefault(key, 0L)));
         List<String> users = newer.accounts()
-                .map(accounts -> NewerState.differences(image.accounts(), accounts))
+                .map(accounts -> ChangesAfterRestorePoint.differences(image.accounts(), accounts))
                 .orElse(List.of());
         String questions = question("Counters", counters, options.counters(), "issue the same numbers again")
                 + question("Users", users, options.users(), "make retired credentials valid again");
@@ -113,8 +114,8 @@ public final class RestorePlan {
         }
         boolean keepsCounters = options.counters().equals(Optional.of(Choice.KEEP));
         boolean keepsUsers = options.users().equals(Optional.of(Choice.KEEP));
-        kept = new NewerState(
-                keepsCounters ? newer.counters() : NewerState.NONE.counters(),
+        kept = new ChangesAfterRestorePoint(
+                keepsCounters ? newer.counters() : ChangesAfterRestorePoint.NONE.counters(),
                 newer.accounts().filter(any -> keepsUsers));
         if (!counters.isEmpty()) {
             remarks.add(
@@ -167,7 +168,8 @@ public final class RestorePlan {
         } else if (givenWait.isEmpty() && needed.compareTo(MIN_LEASE_WAIT) > 0) {
             remarks.add("The wait is this long because " + reason + ".");
         }
-        if (!NewerState.countersIn(history.get(history.size() - 1)).isEmpty()) {
+        if (!ChangesAfterRestorePoint.countersIn(history.get(history.size() - 1))
+                .isEmpty()) {
             remarks.add("If counters were incremented after the last change that could be recovered, they issue those"
                     + " numbers again. To prevent that, add a margin to them before the applications resume.");
         }
@@ -195,7 +197,7 @@ public final class RestorePlan {
         return image;
     }
 
-    NewerState kept() {
+    ChangesAfterRestorePoint kept() {
         return kept;
     }
 

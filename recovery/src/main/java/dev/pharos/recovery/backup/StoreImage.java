@@ -191,7 +191,7 @@ public record StoreImage(SnapshotFile snapshot, ChangeLog changes, long revision
      * @param newer replaces parts of this image
      * @return the number of keys
      */
-    long write(Path file, long newRevision, Duration leaseWait, NewerState newer, ProgressLine progress)
+    long write(Path file, long newRevision, Duration leaseWait, ChangesAfterRestorePoint newer, ProgressLine progress)
             throws IOException {
         try (BoltDatabase db = BoltDatabase.open(snapshot.path())) {
             BitSet kept = findLive(db, progress);

@@ -203,7 +203,7 @@ public final class DataDirCopy {
 
     private void copyFile(Path source, Path target) throws IOException {
         try (FileChannel in = FileChannel.open(source, StandardOpenOption.READ);
-                FileChannel out = UnfinishedFiles.create(target)) {
+                FileChannel out = PlatformFiles.createPrivateFile(target)) {
             long position = 0;
             long size = in.size();
             long end = mayBeRunning && source.toString().endsWith(".wal") ? endOfRecords(in) : size;

@@ -5,6 +5,7 @@ import dev.pharos.kvstore.bbolt.BoltDatabaseWriter;
 import dev.pharos.kvstore.bbolt.BucketRows;
 import dev.pharos.runtime.text.ProgressLine;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,7 +23,7 @@ public final class DatabaseWriter {
     /** Creates the file, readable by its owner only, syncs it and returns its size in bytes. */
     public static long write(List<BucketRows> buckets, Path file, ProgressLine progress) throws IOException {
         BoltDatabaseWriter plan = BoltDatabaseWriter.of(buckets);
-        try (FileChannel channel = UnfinishedFiles.create(file);
+        try (FileChannel channel = PlatformFiles.createPrivateFile(file);
                 OutputStream out = new ProgressStream(Channels.newOutputStream(channel), plan.sizeBytes(), progress)) {
             plan.writeTo(out);
             channel.force(true);

@@ -1,10 +1,8 @@
 package dev.pharos.recovery.datadir;
 
 import dev.pharos.kvstore.datadir.DurableDirectories;
-import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -22,11 +20,6 @@ final class UnfinishedFiles {
     /** The temporary name of a file or directory. */
     static Path unfinished(Path target) {
         return target.resolveSibling(target.getFileName() + UNFINISHED);
-    }
-
-    /** Creates a file that only its owner can read, and opens it for writing. */
-    static FileChannel create(Path file) throws IOException {
-        return PlatformFiles.createPrivateFile(file);
     }
 
     /** Whether a directory is missing, or holds nothing but leftovers of an interrupted run. */

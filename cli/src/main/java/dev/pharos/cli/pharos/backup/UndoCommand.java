@@ -1,6 +1,5 @@
 package dev.pharos.cli.pharos.backup;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
@@ -12,7 +11,7 @@ import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Confirmation;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
-import dev.pharos.cli.pharos.services.ConsolePages;
+import dev.pharos.cli.pharos.services.ConsoleApiClient;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.model.CallFailedException;
@@ -91,7 +90,7 @@ public final class UndoCommand {
         KeyRange range =
                 KeyRange.prefix(Bytes.copyOf(ByteText.bytes(command.arguments().string("prefix"))));
         this.now = KeyPages.present(cluster.liveCluster(), range);
-        this.history = new KeyHistory(cluster.liveCluster(), new ConsolePages(cluster)::get, range, now.revision());
+        this.history = new KeyHistory(cluster.liveCluster(), new ConsoleApiClient(cluster)::get, range, now.revision());
     }
 
     public static Command create() {
@@ -309,8 +308,7 @@ public final class UndoCommand {
         if (!skipped.isEmpty()) {
             cluster.warn("These keys of queues, topics and counters stay as they are, so that no job is repeated and no"
                     + " number is issued twice: "
-                    + TerminalText.line(String.join(", ", Iterables.limit(skipped, SHOWN_KEYS)))
-                    + (skipped.size() > SHOWN_KEYS ? " and " + (skipped.size() - SHOWN_KEYS) + " more" : ""));
+                    + TerminalText.firstOf(skipped, SHOWN_KEYS));
         }
         if (!CommonFlags.isJsonOutput(command.arguments())) {
             cluster.print(preview::text, JsonObject::new);
@@ -420,11 +418,11 @@ public final class UndoCommand {
         /** The old pair of the first key that gets another value. */
         private Optional<KeyValue> firstReverted = Optional.empty();
 
+        private boolean hasOnlyContent = true;
+
         Preview(long revision) {
             this.revision = revision;
         }
-
-        private boolean hasOnlyContent = true;
 
         void add(Step step) {
             hasOnlyContent &= RecipeKeys.roleOf(step.key().toStringUtf8(), 0) != RecipeKeys.Role.DATA;

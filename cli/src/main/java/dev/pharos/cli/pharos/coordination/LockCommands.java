@@ -1,19 +1,19 @@
 package dev.pharos.cli.pharos.coordination;
 
-import static dev.pharos.cli.pharos.services.ConsolePages.isTrue;
-import static dev.pharos.cli.pharos.services.ConsolePages.objects;
-import static dev.pharos.cli.pharos.services.ConsolePages.text;
-import static dev.pharos.cli.pharos.services.ConsolePages.time;
+import static dev.pharos.cli.pharos.services.ConsoleApiClient.isTrue;
+import static dev.pharos.cli.pharos.services.ConsoleApiClient.objects;
+import static dev.pharos.cli.pharos.services.ConsoleApiClient.text;
+import static dev.pharos.cli.pharos.services.ConsoleApiClient.time;
 
-import com.google.common.collect.Iterables;
 import com.google.gson.JsonObject;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.Confirmation;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
-import dev.pharos.cli.pharos.services.ConsolePages;
+import dev.pharos.cli.pharos.services.ConsoleApiClient;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.formats.internal.RecipeKeys;
+import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.AlignedColumns;
 import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.runtime.text.TerminalText;
@@ -70,7 +70,7 @@ public final class LockCommands {
                             ? "No lock" + RecipeFinder.matching(filter)
                                     + " that this user may read is held or awaited.\n"
                             : table.toString(),
-                    () -> ConsolePages.toOutput(page.get(GROUP)));
+                    () -> ConsoleApiClient.toOutput(page.get(GROUP)));
         }
     }
 
@@ -78,7 +78,7 @@ public final class LockCommands {
         String name = ServicesContext.positional(command, 1, 1).get(0);
         try (ServicesContext cluster = ServicesContext.connect(command)) {
             JsonObject lock = new RecipeFinder(cluster, GROUP).find(name, ABSENT);
-            cluster.print(() -> details(lock), () -> ConsolePages.toOutput(lock));
+            cluster.print(() -> details(lock), () -> ConsoleApiClient.toOutput(lock));
         }
     }
 
@@ -168,7 +168,7 @@ public final class LockCommands {
                 finder.requireOwnerIn(name, lock);
             }
             if (!isTrue(holder, "isWritable")) {
-                throw RecipeFinder.failure("this user may read " + text(lock, "name") + ", but not release it");
+                throw ExitException.escapedError("this user may read " + text(lock, "name") + ", but not release it");
             }
             cluster.warn(text(lock, "name") + " is held by " + describe(holder) + "."
                     + otherHoldings(cluster, lease, RecipeFinder.nameOf(lock)));
@@ -182,7 +182,7 @@ public final class LockCommands {
             cluster.print(
                     () -> "Released " + text(lock, "name") + " by ending session " + text(holder, "lease") + ".\n",
                     () -> JsonBuilder.object("name", RecipeFinder.nameOf(lock))
-                            .with("released", ConsolePages.toOutput(holder))
+                            .with("released", ConsoleApiClient.toOutput(holder))
                             .build());
         }
     }
@@ -198,8 +198,8 @@ public final class LockCommands {
                 ? " has no holder"
                         + token.map(number -> " with the token " + number).orElse("")
                 : " has " + holders.size() + " holders, so --token is required";
-        throw RecipeFinder.failure("nothing was released: " + text(lock, "name") + problem + "; see: pharos locks show "
-                + TerminalText.shellWord(text(lock, "name")));
+        throw ExitException.escapedError("nothing was released: " + text(lock, "name") + problem
+                + "; see: pharos locks show " + TerminalText.shellWord(text(lock, "name")));
     }
 
     /** Names what else ends with a session. */
@@ -215,10 +215,6 @@ public final class LockCommands {
                 .toList();
         return others.isEmpty()
                 ? ""
-                : " Its session also has positions in: "
-                        + TerminalText.line(String.join(", ", Iterables.limit(others, MAX_SHOWN_KEYS)))
-                        + (others.size() > MAX_SHOWN_KEYS
-                                ? " and " + (others.size() - MAX_SHOWN_KEYS) + " more."
-                                : ".");
+                : " Its session also has positions in: " + TerminalText.firstOf(others, MAX_SHOWN_KEYS) + ".";
     }
 }

@@ -1,8 +1,8 @@
 package dev.pharos.cli.pharos.coordination;
 
-import static dev.pharos.cli.pharos.services.ConsolePages.objects;
-import static dev.pharos.cli.pharos.services.ConsolePages.text;
-import static dev.pharos.cli.pharos.services.ConsolePages.time;
+import static dev.pharos.cli.pharos.services.ConsoleApiClient.objects;
+import static dev.pharos.cli.pharos.services.ConsoleApiClient.text;
+import static dev.pharos.cli.pharos.services.ConsoleApiClient.time;
 
 import com.google.common.collect.Sets;
 import com.google.gson.JsonObject;
@@ -10,7 +10,7 @@ import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.Confirmation;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
-import dev.pharos.cli.pharos.services.ConsolePages;
+import dev.pharos.cli.pharos.services.ConsoleApiClient;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.model.KeyValue;
@@ -71,7 +71,7 @@ public final class QueueCommands {
                             ? "No queue or topic" + RecipeFinder.matching(filter)
                                     + " that this user may read has items or workers.\n"
                             : tables,
-                    () -> ConsolePages.toOutput(page));
+                    () -> ConsoleApiClient.toOutput(page));
         }
     }
 
@@ -118,7 +118,7 @@ public final class QueueCommands {
             JsonObject queue =
                     finder.find(words.get(0), "there are no items, dead letters or workers in a queue named");
             if (!retries && !discards) {
-                cluster.print(() -> deadLetters(queue), () -> ConsolePages.toOutput(queue));
+                cluster.print(() -> deadLetters(queue), () -> ConsoleApiClient.toOutput(queue));
                 return;
             }
             if (retries || command.arguments().isTrue(Confirmation.YES.name())) {
@@ -172,10 +172,9 @@ public final class QueueCommands {
                                 MessageEnvelope.decode(pair.value()).value(),
                                 "",
                                 chosen.getValue()));
-                changed += letter.filter(retries ? letters::requeue : letters::discard)
-                                .isPresent()
-                        ? 1
-                        : 0;
+                if (letter.filter(retries ? letters::requeue : letters::discard).isPresent()) {
+                    changed++;
+                }
             }
         }
         long count = changed;
@@ -199,7 +198,8 @@ public final class QueueCommands {
         revisions.keySet().removeIf(id -> id.contains("/") || !(ids.isEmpty() || ids.contains(id)));
         Set<String> unknown = Sets.difference(ids, revisions.keySet());
         if (!unknown.isEmpty()) {
-            throw RecipeFinder.failure("nothing was changed: there is no dead letter " + String.join(", ", unknown));
+            throw ExitException.escapedError(
+                    "nothing was changed: there is no dead letter " + String.join(", ", unknown));
         }
         return revisions;
     }

@@ -1,15 +1,13 @@
 package dev.pharos.cli.pharos.coordination;
 
-import static dev.pharos.cli.pharos.services.ConsolePages.objects;
+import static dev.pharos.cli.pharos.services.ConsoleApiClient.objects;
 
 import com.google.gson.JsonObject;
-import dev.pharos.cli.pharos.services.ConsolePages;
+import dev.pharos.cli.pharos.services.ConsoleApiClient;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.formats.internal.RecipeKeys.OwnedName;
 import dev.pharos.runtime.process.ExitException;
-import dev.pharos.runtime.text.ByteText;
-import dev.pharos.runtime.text.TerminalText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +23,7 @@ record RecipeFinder(ServicesContext cluster, String group) {
 
     /** Returns the page with everything whose name contains some text. */
     JsonObject list(String filter) throws InterruptedException {
-        JsonObject page = new ConsolePages(cluster).get("coordination", Map.of("only", group, "filter", filter));
+        JsonObject page = new ConsoleApiClient(cluster).get("coordination", Map.of("only", group, "filter", filter));
         if (page.get("isIncomplete").getAsBoolean()) {
             cluster.warn("The list is incomplete. To narrow it, add a part of a name.");
         }
@@ -42,20 +40,21 @@ record RecipeFinder(ServicesContext cluster, String group) {
             throw ExitException.badArguments("the name must not be empty");
         }
         String wanted = name.replaceFirst("(?<=.)/$", "");
-        JsonObject page = new ConsolePages(cluster).get("coordination", Map.of("only", group, "name", wanted));
+        JsonObject page = new ConsoleApiClient(cluster).get("coordination", Map.of("only", group, "name", wanted));
         List<JsonObject> found = objects(page, group);
         Optional<JsonObject> exact =
                 found.stream().filter(each -> nameOf(each).equals(wanted)).findAny();
         if (found.size() > 1 && exact.isEmpty()) {
-            throw failure(name + " is ambiguous; specify one of: "
+            throw ExitException.escapedError(name + " is ambiguous; specify one of: "
                     + found.stream().map(RecipeFinder::nameOf).collect(Collectors.joining(", ")));
         }
         if (page.get("isIncomplete").getAsBoolean() && exact.isEmpty()) {
-            throw failure("the member could not search all keys in time; specify the full name, such as apps/APP/"
-                    + group + "/NAME");
+            throw ExitException.escapedError(
+                    "the member could not search all keys in time; specify the full name, such as apps/APP/" + group
+                            + "/NAME");
         }
         return exact.or(() -> found.stream().findAny())
-                .orElseThrow(() -> failure(
+                .orElseThrow(() -> ExitException.escapedError(
                         absent + " " + name + ", or this user may not read it; see: pharos " + group + " list"));
     }
 
@@ -79,12 +78,8 @@ record RecipeFinder(ServicesContext cluster, String group) {
                 .filter(owned -> owned.name().equals(given.replaceFirst("/$", ""))
                         && !owned.owner().equals(caller))
                 .isPresent()) {
-            throw failure("nothing was changed, because " + given + " does not say whose it is. If you mean "
-                    + nameOf(recipe) + ", use that name");
+            throw ExitException.escapedError("nothing was changed, because " + given
+                    + " does not say whose it is. If you mean " + nameOf(recipe) + ", use that name");
         }
-    }
-
-    static ExitException failure(String text) {
-        return ExitException.error(ByteText.ofUnicode(TerminalText.line(text)));
     }
 }

@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import dev.pharos.cli.pharos.operate.Diagnosis.Remedy;
-import dev.pharos.cli.pharos.services.ConsolePages;
+import dev.pharos.cli.pharos.services.ConsoleApiClient;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -44,7 +44,7 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
             services.forEach(service -> check(service.getAsJsonObject()));
             boolean isReported = services.stream()
                     .anyMatch(service -> health.body()
-                            .startsWith(ConsolePages.text(service.getAsJsonObject(), "definition") + ": "));
+                            .startsWith(ConsoleApiClient.text(service.getAsJsonObject(), "definition") + ": "));
             if (health.statusCode() != 200 && !isReported) {
                 diagnosis.add(
                         "agent-unhealthy",
@@ -86,11 +86,11 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
     }
 
     private void check(JsonObject service) {
-        String name = ConsolePages.text(service, "definition");
-        String state = ConsolePages.text(service, "state");
+        String name = ConsoleApiClient.text(service, "definition");
+        String state = ConsoleApiClient.text(service, "state");
         Remedy log = new Remedy("The agent keeps retrying. See its log for details:", "journalctl -u pharos-agent");
         if (service.has("problem")) {
-            String problem = ConsolePages.text(service, "problem");
+            String problem = ConsoleApiClient.text(service, "problem");
             Remedy grant =
                     new Remedy("Allow the agent to register the service:", "pharos apps add AGENT --registers SERVICE");
             diagnosis.add(
@@ -99,7 +99,7 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
                     "The definition " + name + " has a problem, and is " + state,
                     problem,
                     problem.contains("permission denied") ? grant : log);
-        } else if (ConsolePages.text(service, "status").equals("failing")) {
+        } else if (ConsoleApiClient.text(service, "status").equals("failing")) {
             diagnosis.add(
                     "check-failing",
                     false,

@@ -14,7 +14,7 @@ import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.cli.pharos.operate.Diagnosis.Problem;
 import dev.pharos.cli.pharos.operate.Diagnosis.Remedy;
-import dev.pharos.cli.pharos.services.ConsolePages;
+import dev.pharos.cli.pharos.services.ConsoleApiClient;
 import dev.pharos.cli.pharos.services.MemberPage;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.client.model.CallFailedException;
@@ -139,7 +139,7 @@ public final class DoctorCommand implements Command {
 
     private void checkCluster(ServicesContext context, ParsedArguments flags, ProgressLine progress)
             throws InterruptedException {
-        ConsolePages pages = new ConsolePages(context);
+        ConsoleApiClient pages = new ConsoleApiClient(context);
         String root = context.keys().root();
         Map<String, String> parameters = Map.of(
                 "folder",
@@ -180,7 +180,7 @@ public final class DoctorCommand implements Command {
                 } else if (page.status() == 401) {
                     throw ExitException.error("the user name or the password is missing or wrong");
                 } else if (page.status() == 200 && !hasFindings) {
-                    addFindings(ConsolePages.parse(page.text()));
+                    addFindings(ConsoleApiClient.parse(page.text()));
                     hasFindings = true;
                 }
             } catch (IOException unreachable) {
@@ -219,12 +219,12 @@ public final class DoctorCommand implements Command {
 
     /** Returns the last page fetched. The page itself reports if the comparison of the members' data is missing. */
     private static JsonObject awaitComparison(
-            JsonObject first, ConsolePages pages, Map<String, String> parameters, ProgressLine progress)
+            JsonObject first, ConsoleApiClient pages, Map<String, String> parameters, ProgressLine progress)
             throws InterruptedException {
         JsonObject page = first;
         for (int i = 0;
                 i < MAX_COMPARISON_TRIES
-                        && ConsolePages.text(page, "isComparing").equals("true");
+                        && ConsoleApiClient.text(page, "isComparing").equals("true");
                 i++) {
             progress.show("comparing the members' data");
             page = pages.get("doctor", parameters);
@@ -233,20 +233,20 @@ public final class DoctorCommand implements Command {
     }
 
     private void addFindings(JsonObject page) {
-        for (JsonObject problem : ConsolePages.objects(page, "problems")) {
+        for (JsonObject problem : ConsoleApiClient.objects(page, "problems")) {
             diagnosis.problems.add(new Problem(
-                    ConsolePages.text(problem, "code"),
+                    ConsoleApiClient.text(problem, "code"),
                     problem.get("isCritical").getAsBoolean(),
-                    ConsolePages.text(problem, "title"),
-                    ConsolePages.text(problem, "cause"),
-                    ConsolePages.text(problem, "step"),
-                    ConsolePages.text(problem, "command")));
+                    ConsoleApiClient.text(problem, "title"),
+                    ConsoleApiClient.text(problem, "cause"),
+                    ConsoleApiClient.text(problem, "step"),
+                    ConsoleApiClient.text(problem, "command")));
         }
         diagnosis.checked.add("members "
                 + String.join(
                         ", ",
-                        ConsolePages.objects(page, "members").stream()
-                                .map(member -> ConsolePages.text(member, "name"))
+                        ConsoleApiClient.objects(page, "members").stream()
+                                .map(member -> ConsoleApiClient.text(member, "name"))
                                 .toList()));
         diagnosis.checked.add(TerminalText.count(page.get("keys").getAsLong(), "key"));
         if (page.has("services")) {
@@ -257,17 +257,17 @@ public final class DoctorCommand implements Command {
                     + GoDuration.format(
                             Duration.ofSeconds(page.get("backupAgeSeconds").getAsLong())) + " old");
         }
-        diagnosis.skipped.addAll(ConsolePages.strings(page, "skipped"));
-        for (JsonObject part : ConsolePages.objects(page, "memory")) {
+        diagnosis.skipped.addAll(ConsoleApiClient.strings(page, "skipped"));
+        for (JsonObject part : ConsoleApiClient.objects(page, "memory")) {
             diagnosis.memory.add(new Diagnosis.MemoryPart(
-                    ConsolePages.text(part, "process"),
-                    ConsolePages.text(part, "part"),
+                    ConsoleApiClient.text(part, "process"),
+                    ConsoleApiClient.text(part, "part"),
                     part.get("usedBytes").getAsLong(),
                     part.get("limitBytes").getAsLong()));
         }
     }
 
-    private void addFiles(JsonObject overview, ConsolePages pages) throws InterruptedException {
+    private void addFiles(JsonObject overview, ConsoleApiClient pages) throws InterruptedException {
         overview.remove("problems");
         diagnosis.files.put("overview.json", JSON.toJson(overview));
         try {

@@ -6,7 +6,7 @@ import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.CommandSyntax;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.RunningCommand;
-import dev.pharos.cli.pharos.services.ConsolePages;
+import dev.pharos.cli.pharos.services.ConsoleApiClient;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
@@ -168,7 +168,7 @@ public final class QuotaCommands {
                     // A member that is cut off from the others would list outdated leases.
                     member.kv().withTimeout(context.timeout()).get(subject.key());
                     Optional<String> problem =
-                            clean(subject, new ConsolePages(member, context.timeout()), revoked, progress);
+                            clean(subject, new ConsoleApiClient(member, context.timeout()), revoked, progress);
                     // Each member knows all leases of a user, but only the one that granted a lease knows its address.
                     if (subject.kind() == Kind.USER) {
                         failures.clear();
@@ -205,15 +205,15 @@ public final class QuotaCommands {
 
     /** Revokes as many leases as the member counts at the start, and returns a problem if more have appeared since. */
     private static Optional<String> clean(
-            Subject subject, ConsolePages pages, Set<String> revoked, ProgressLine progress)
+            Subject subject, ConsoleApiClient pages, Set<String> revoked, ProgressLine progress)
             throws InterruptedException {
         Map<String, String> owner =
                 Map.of(subject.kind().label(), subject.name().toUtf8());
         JsonObject page = pages.get("quotas", owner);
         long left = page.get("unusedLeaseCount").getAsLong();
-        for (List<String> ids = ConsolePages.strings(page, "unusedLeases");
+        for (List<String> ids = ConsoleApiClient.strings(page, "unusedLeases");
                 !ids.isEmpty();
-                ids = ConsolePages.strings(pages.get("quotas", owner), "unusedLeases")) {
+                ids = ConsoleApiClient.strings(pages.get("quotas", owner), "unusedLeases")) {
             if (left <= 0) {
                 return Optional.of(subject + " is still creating leases without keys; stop the client and try again");
             }
@@ -243,7 +243,7 @@ public final class QuotaCommands {
     }
 
     private static List<JsonObject> read(ServicesContext context) throws InterruptedException {
-        return ConsolePages.objects(new ConsolePages(context).get("quotas", Map.of()), "quotas");
+        return ConsoleApiClient.objects(new ConsoleApiClient(context).get("quotas", Map.of()), "quotas");
     }
 
     private static void print(ServicesContext context, List<JsonObject> quotas) {
@@ -257,20 +257,20 @@ public final class QuotaCommands {
         head.add("NOTE");
         AlignedColumns table = AlignedColumns.withHead(head.toArray(String[]::new));
         for (JsonObject quota : quotas) {
-            List<String> row = new ArrayList<>(List.of(ConsolePages.text(quota, "kind")));
-            row.add(ConsolePages.text(quota, "name").isEmpty() ? "\"\"" : ConsolePages.text(quota, "name"));
+            List<String> row = new ArrayList<>(List.of(ConsoleApiClient.text(quota, "kind")));
+            row.add(ConsoleApiClient.text(quota, "name").isEmpty() ? "\"\"" : ConsoleApiClient.text(quota, "name"));
             for (Limit limit : Limit.values()) {
                 String used = amount(quota.getAsJsonObject("used"), limit);
                 row.add((used.isEmpty() ? "" : used + "/") + amount(quota.getAsJsonObject("limits"), limit));
             }
-            row.add(ConsolePages.text(quota, "warning"));
+            row.add(ConsoleApiClient.text(quota, "warning"));
             table.row(row.toArray(String[]::new));
         }
         return table.toString();
     }
 
     private static String amount(JsonObject amounts, Limit limit) {
-        String number = ConsolePages.text(amounts, limit.label());
+        String number = ConsoleApiClient.text(amounts, limit.label());
         return isSize(limit) && !number.isEmpty() ? ByteSizes.format(Long.parseLong(number)) : number;
     }
 }

@@ -7,7 +7,7 @@ import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.ProcessContext;
 import dev.pharos.cli.frame.RunningCommand;
-import dev.pharos.cli.pharos.services.ConsolePages;
+import dev.pharos.cli.pharos.services.ConsoleApiClient;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.runtime.process.ExitException;
@@ -100,7 +100,7 @@ public final class TopCommand implements Command {
                 .findAny()
                 .orElse(sort);
         try {
-            return new ConsolePages(context)
+            return new ConsoleApiClient(context)
                     .get(
                             "top",
                             Map.of(
@@ -135,9 +135,9 @@ public final class TopCommand implements Command {
     }
 
     private static String describe(JsonObject page) {
-        StringBuilder text = new StringBuilder("The last " + ConsolePages.text(page, "window") + ", at "
+        StringBuilder text = new StringBuilder("The last " + ConsoleApiClient.text(page, "window") + ", at "
                 + LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS) + ".");
-        List<String> missing = ConsolePages.strings(page, "missingMembers");
+        List<String> missing = ConsoleApiClient.strings(page, "missingMembers");
         if (!missing.isEmpty()) {
             text.append(" Excludes the calls and watches of members that are down or run etcd: ");
             text.append(String.join(", ", missing)).append('.');
@@ -160,8 +160,8 @@ public final class TopCommand implements Command {
     }
 
     private static AlignedColumns addRows(JsonObject page, String name, AlignedColumns table) {
-        for (JsonObject row : ConsolePages.objects(page, name)) {
-            String own = ConsolePages.text(row, "name");
+        for (JsonObject row : ConsoleApiClient.objects(page, name)) {
+            String own = ConsoleApiClient.text(row, "name");
             String shown = own.length() > MAX_NAME_CHARS ? own.substring(0, MAX_NAME_CHARS) + "..." : own;
             table.row(cells(own.isEmpty() ? "(no prefix)" : shown, column -> {
                 long sum = row.get(column.field()).getAsLong();

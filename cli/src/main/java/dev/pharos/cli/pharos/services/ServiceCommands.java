@@ -83,10 +83,10 @@ public final class ServiceCommands {
                 throw denied;
             }
             try {
-                JsonObject page = new ConsolePages(context)
+                JsonObject page = new ConsoleApiClient(context)
                         .get("services", Map.of("folder", context.keys().root()));
                 context.warn("Only the services that this user may read are listed.");
-                return ConsolePages.objects(page, "services").stream()
+                return ConsoleApiClient.objects(page, "services").stream()
                         .flatMap(service ->
                                 context.registry().service(service.get("name").getAsString()).stream())
                         .toList();

@@ -1,9 +1,9 @@
 package dev.pharos.cli.pharos.services;
 
-import static dev.pharos.cli.pharos.services.ConsolePages.isTrue;
-import static dev.pharos.cli.pharos.services.ConsolePages.objects;
-import static dev.pharos.cli.pharos.services.ConsolePages.text;
-import static dev.pharos.cli.pharos.services.ConsolePages.time;
+import static dev.pharos.cli.pharos.services.ConsoleApiClient.isTrue;
+import static dev.pharos.cli.pharos.services.ConsoleApiClient.objects;
+import static dev.pharos.cli.pharos.services.ConsoleApiClient.text;
+import static dev.pharos.cli.pharos.services.ConsoleApiClient.time;
 
 import com.google.common.collect.Lists;
 import com.google.gson.JsonObject;
@@ -12,7 +12,6 @@ import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.client.kv.Get;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.AlignedColumns;
-import dev.pharos.runtime.text.ByteText;
 import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.runtime.text.TerminalText;
 import java.util.List;
@@ -43,12 +42,12 @@ final class ServiceHistoryCommands {
         String prefix = ExitException.checkingArguments(() -> context.keys().servicePrefix(service));
         boolean hasKeys =
                 context.client().kv().get(Get.prefix(prefix).countOnly()).count() > 0;
-        JsonObject page = new ConsolePages(context)
+        JsonObject page = new ConsoleApiClient(context)
                 .get("services", Map.of("folder", context.keys().root(), "service", service));
         if (!hasKeys
                 && objects(page, "events").isEmpty()
                 && objects(page, "callers").isEmpty()) {
-            throw failure(
+            throw ExitException.escapedError(
                     "the registry has no service " + service + ", and no record of it; see: pharos services list");
         }
         return page;
@@ -59,7 +58,7 @@ final class ServiceHistoryCommands {
         try (ServicesContext context = ServicesContext.open(command)) {
             JsonObject page = pageOf(context, service);
             page.keySet().retainAll(Set.of("callers", "drains", "hasAllCallers"));
-            context.print(() -> callerTable(page, service) + drainLines(page), () -> ConsolePages.toOutput(page));
+            context.print(() -> callerTable(page, service) + drainLines(page), () -> ConsoleApiClient.toOutput(page));
             if (!isTrue(page, "hasAllCallers")) {
                 context.warn("Callers may be missing. Only the application of the service and operators can see all.");
             }
@@ -130,13 +129,13 @@ final class ServiceHistoryCommands {
                     () -> events.isEmpty()
                             ? "The members have no events of " + String.join(" ", words) + ".\n"
                             : table.toString(),
-                    () -> ConsolePages.toOutput(JsonBuilder.toJson(events)));
+                    () -> ConsoleApiClient.toOutput(JsonBuilder.toJson(events)));
         }
     }
 
     private static JsonObject requireEvents(ServicesContext context, JsonObject page) {
         if (!isTrue(page, "recordsEvents")) {
-            throw failure("the members do not monitor the prefix "
+            throw ExitException.escapedError("the members do not monitor the prefix "
                     + context.keys().root() + "; add it to their flag --metrics-registry-folders");
         }
         return page;
@@ -167,12 +166,13 @@ final class ServiceHistoryCommands {
         try (ServicesContext context = ServicesContext.open(command)) {
             JsonObject page = requireEvents(context, pageOf(context, service));
             if (!objects(page, "instances").isEmpty()) {
-                throw failure(service + " has "
+                throw ExitException.escapedError(service + " has "
                         + TerminalText.count(objects(page, "instances").size(), "instance")
                         + ", so it cannot be retired; stop them first");
             }
             if (!page.has("retirementKey")) {
-                throw failure("only an operator can retire a service, because that silences its alert");
+                throw ExitException.escapedError(
+                        "only an operator can retire a service, because that silences its alert");
             }
             String key = context.keys().retirementKey(service);
             context.client().kv().put(key, "");
@@ -181,9 +181,5 @@ final class ServiceHistoryCommands {
                     () -> "Retired " + service + ". It is monitored again if an instance registers.\n",
                     () -> JsonBuilder.object("retired", service).build());
         }
-    }
-
-    private static ExitException failure(String text) {
-        return ExitException.error(ByteText.ofUnicode(TerminalText.line(text)));
     }
 }

@@ -187,7 +187,7 @@ public final class ServicesContext implements AutoCloseable {
                 endpoint,
                 "/ui/api/" + page + "?" + query,
                 tls(),
-                timeout.plus(ConsolePages.SERVER_WAIT),
+                timeout.plus(ConsoleApiClient.SERVER_WAIT),
                 authorization());
     }
 

@@ -3,6 +3,7 @@ package dev.pharos.formats.internal;
 import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.SiteKeys;
+import dev.pharos.wire.internal.platform.Shell;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -281,8 +282,6 @@ public final class ApplicationRole {
     }
 
     private static String shellWord(String text) {
-        return text.matches("[\\w./@-]+")
-                ? text
-                : "'" + text.replaceAll("\\p{Cc}", "?").replace("'", "'\\''") + "'";
+        return Shell.POSIX.word(text.replaceAll("\\p{Cc}", "?"));
     }
 }

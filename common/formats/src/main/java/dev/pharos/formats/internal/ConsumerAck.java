@@ -1,5 +1,6 @@
 package dev.pharos.formats.internal;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,6 +32,9 @@ public record ConsumerAck(long revision, int consumers, int preserving, List<Con
      * @param name {@code PID@HOST}. The consumer chooses it, so it is shortened and reduced to harmless characters.
      */
     public record Consumer(String name, long revision) {
+        public static final Comparator<Consumer> SLOWEST_FIRST =
+                Comparator.comparingLong(Consumer::revision).thenComparing(Consumer::name);
+
         public Consumer {
             name = NOT_IN_NAME
                     .matcher(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)))

@@ -41,6 +41,11 @@ public final class ExitException extends RuntimeException {
         return new ExitException(ExitCode.ERROR, text);
     }
 
+    /** Like {@link #error}, for Unicode text that contains names which clients have chosen. */
+    public static ExitException escapedError(String text) {
+        return error(ByteText.ofUnicode(TerminalText.line(text)));
+    }
+
     public static ExitException badArguments(String text) {
         return new ExitException(ExitCode.BAD_ARGUMENTS, text);
     }

@@ -1,6 +1,7 @@
 package dev.pharos.runtime.text;
 
 import dev.pharos.wire.internal.platform.Shell;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -36,6 +37,12 @@ public final class TerminalText {
      */
     public static String shellWord(String word) {
         return Shell.ofThisSystem().get(0).word(word);
+    }
+
+    /** Lists the first of some names in one line, as in {@code a, b and 3 more}. */
+    public static String firstOf(List<String> names, int limit) {
+        return line(String.join(", ", names.subList(0, Math.min(limit, names.size()))))
+                + (names.size() > limit ? " and " + (names.size() - limit) + " more" : "");
     }
 
     /** Escapes the control characters that JSON allows in strings, which leaves the value of the JSON unchanged. */

@@ -20,7 +20,6 @@ import dev.pharos.wire.value.Bytes;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -296,8 +295,8 @@ final class ConsumerAckWriter {
         final ByteString prefix;
 
         /** How many consumers have each revision and name. A consumer that has not named itself has an empty name. */
-        private final TreeMap<ConsumerAck.Consumer, Integer> positions = new TreeMap<>(
-                Comparator.comparingLong(ConsumerAck.Consumer::revision).thenComparing(ConsumerAck.Consumer::name));
+        private final TreeMap<ConsumerAck.Consumer, Integer> positions =
+                new TreeMap<>(ConsumerAck.Consumer.SLOWEST_FIRST);
 
         private int consumers;
 

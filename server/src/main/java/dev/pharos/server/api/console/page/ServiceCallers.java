@@ -9,7 +9,6 @@ import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -31,8 +30,7 @@ final class ServiceCallers {
 
     /** The consumers of one application. */
     private static final class Caller {
-        final NavigableSet<ConsumerAck.Consumer> slowest = new TreeSet<>(
-                Comparator.comparingLong(ConsumerAck.Consumer::revision).thenComparing(ConsumerAck.Consumer::name));
+        final NavigableSet<ConsumerAck.Consumer> slowest = new TreeSet<>(ConsumerAck.Consumer.SLOWEST_FIRST);
         long consumers;
         long preserving;
         long revision = Long.MAX_VALUE;

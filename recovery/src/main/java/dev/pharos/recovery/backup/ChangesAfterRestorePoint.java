@@ -32,13 +32,14 @@ import java.util.TreeMap;
  * @param counters the newer values
  * @param accounts all users and roles, if they have changed
  */
-record NewerState(SortedMap<Bytes, Long> counters, Optional<Accounts> accounts) {
-    static final NewerState NONE = new NewerState(Collections.emptySortedMap(), Optional.empty());
+record ChangesAfterRestorePoint(SortedMap<Bytes, Long> counters, Optional<Accounts> accounts) {
+    static final ChangesAfterRestorePoint NONE =
+            new ChangesAfterRestorePoint(Collections.emptySortedMap(), Optional.empty());
 
     private static final int MAX_DIGITS = 20;
 
     /** @param history the restored point, and then images that end ever later */
-    static NewerState of(List<StoreImage> history) {
+    static ChangesAfterRestorePoint of(List<StoreImage> history) {
         StoreImage restored = history.get(0);
         Set<Bytes> keys = new HashSet<>();
         history.forEach(image -> keys.addAll(countersIn(image)));
@@ -71,7 +72,7 @@ record NewerState(SortedMap<Bytes, Long> counters, Optional<Accounts> accounts) 
                 .filter(value -> !value.equals(old.get(key)))
                 .ifPresent(value -> counters.put(key, value)));
         Accounts accounts = history.get(history.size() - 1).accounts();
-        return new NewerState(
+        return new ChangesAfterRestorePoint(
                 counters,
                 Optional.of(accounts)
                         .filter(changed ->

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Fetches the data of the console's pages from a member. */
-public record ConsolePages(Client client, Duration callTimeout) {
+public record ConsoleApiClient(Client client, Duration callTimeout) {
     /** A member waits this long for others that hang. */
     static final Duration SERVER_WAIT = Duration.ofSeconds(5);
 
@@ -31,7 +31,7 @@ public record ConsolePages(Client client, Duration callTimeout) {
             Set.of("time", "since", "requested", "acquired", "acquiredBefore", "expires", "oldestUnread");
     private static final Set<String> ONLY_FOR_BROWSERS = Set.of("isWritable", "keys", "prefix");
 
-    public ConsolePages(ServicesContext context) {
+    public ConsoleApiClient(ServicesContext context) {
         this(context.client(), context.timeout());
     }
 
