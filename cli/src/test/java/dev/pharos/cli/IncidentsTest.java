@@ -1,5 +1,7 @@
 package dev.pharos.cli;
 
+import dev.pharos.client.kv.Delete;
+import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -156,8 +158,8 @@ final class IncidentsTest {
         Semaphore attempts = new Semaphore(0);
         var unused = repeat(20, rejections, () -> {
             attempts.release();
-            reports.kv().put("jobs/state", value);
-        });
+            // Overwriting one key would only shorten the history.
+reports.kv().put("jobs/state/" + UUID.randomUUID(), value); });
 
         JsonObject problem = awaitProblem("PharosStoreFilling", "store-filling");
         assertThat(problem.get("cause").getAsString()).contains("user reports", "prefix jobs/state");
@@ -168,7 +170,8 @@ final class IncidentsTest {
         awaitProblem("PharosStoreNearlyFull", "quota-nearly-full");
         obey(problem, "pharos quota set user reports --bytes-per-second");
         Client root = site.connect("root", 1);
-        root.kv().compact(root.kv().put("a", "").revision());
+        root.kv().delete(Delete.prefix("jobs/"));
+root.kv().compact(root.kv().put("a", "").revision());
 
         awaitEnd("PharosStoreFilling");
         awaitEnd("PharosStoreNearlyFull");
