@@ -201,7 +201,7 @@ public final class Client implements AutoCloseable {
                 .setKey(namespace.addPrefix(ByteString.copyFromUtf8(key)))
                 .setCreateRevision(createRevision)
                 .build();
-        return channel.call(RpcRequest.idempotent(TurnsGrpc.getAwaitTurnMethod(), request, RpcRequest.UNLIMITED));
+        return channel.call(RpcRequest.of(TurnsGrpc.getAwaitTurnMethod(), request, RpcRequest.UNLIMITED));
     }
 
     /**
@@ -214,7 +214,7 @@ public final class Client implements AutoCloseable {
     public CompletableFuture<Boolean> release(List<String> keys, long createRevision) {
         ReleaseRequest.Builder request = ReleaseRequest.newBuilder().setCreateRevision(createRevision);
         keys.forEach(key -> request.addKeys(namespace.addPrefix(ByteString.copyFromUtf8(key))));
-        return channel.call(RpcRequest.nonIdempotent(TurnsGrpc.getReleaseMethod(), request.build(), timeout))
+        return channel.call(RpcRequest.of(TurnsGrpc.getReleaseMethod(), request.build(), timeout))
                 .thenApply(ReleaseResponse::getDeleted);
     }
 
@@ -231,7 +231,7 @@ public final class Client implements AutoCloseable {
                 .setFenceKey(namespace.addPrefix(request.getFenceKey()))
                 .setTurnPrefix(namespace.addPrefix(request.getTurnPrefix()))
                 .build();
-        return channel.call(RpcRequest.nonIdempotent(CountersGrpc.getAddMethod(), inNamespace, timeout));
+        return channel.call(RpcRequest.of(CountersGrpc.getAddMethod(), inNamespace, timeout));
     }
 
     /**
@@ -244,7 +244,7 @@ public final class Client implements AutoCloseable {
         ClaimRequest prefixed = request.toBuilder()
                 .setName(namespace.addPrefix(request.getName()))
                 .build();
-        return channel.call(RpcRequest.nonIdempotent(QueuesGrpc.getClaimMethod(), prefixed, timeout));
+        return channel.call(RpcRequest.of(QueuesGrpc.getClaimMethod(), prefixed, timeout));
     }
 
     /**

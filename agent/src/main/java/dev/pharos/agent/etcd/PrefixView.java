@@ -237,10 +237,7 @@ final class PrefixView {
     }
 
     private <Q, A> void call(MethodDescriptor<Q, A> method, Q request, BiConsumer<@Nullable A, Throwable> callback) {
-        whenDone(
-                upstream.channel().call(RpcRequest.idempotent(method, request, CALL_TIMEOUT)),
-                callback,
-                upstream.loop());
+        whenDone(upstream.channel().call(RpcRequest.of(method, request, CALL_TIMEOUT)), callback, upstream.loop());
     }
 
     private void retry(String problem) {

@@ -55,7 +55,7 @@ public final class LeaseRenewalService implements AutoCloseable {
         this(
                 new EventLoopScheduler(channel.eventLoop()),
                 listener -> channel.open(LeaseGrpc.getLeaseKeepAliveMethod(), listener, LeaderRequirement.REQUIRED),
-                lease -> channel.call(RpcRequest.idempotent(
+                lease -> channel.call(RpcRequest.of(
                         LeaseGrpc.getLeaseRevokeMethod(),
                         LeaseRevokeRequest.newBuilder().setID(lease).build(),
                         revokeTimeout)),

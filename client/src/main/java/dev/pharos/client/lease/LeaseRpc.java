@@ -46,20 +46,20 @@ public final class LeaseRpc {
     }
 
     public CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(LeaseGrpc.getLeaseGrantMethod(), request, timeout));
+        return channel.call(RpcRequest.of(LeaseGrpc.getLeaseGrantMethod(), request, timeout));
     }
 
     public CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(LeaseGrpc.getLeaseRevokeMethod(), request, timeout));
+        return channel.call(RpcRequest.of(LeaseGrpc.getLeaseRevokeMethod(), request, timeout));
     }
 
     public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(LeaseGrpc.getLeaseTimeToLiveMethod(), request, timeout));
+        return channel.call(RpcRequest.of(LeaseGrpc.getLeaseTimeToLiveMethod(), request, timeout));
     }
 
     public CompletableFuture<LeaseLeasesResponse> list(Duration timeout) {
         LeaseLeasesRequest request = LeaseLeasesRequest.getDefaultInstance();
-        return channel.call(RpcRequest.idempotent(LeaseGrpc.getLeaseLeasesMethod(), request, timeout));
+        return channel.call(RpcRequest.of(LeaseGrpc.getLeaseLeasesMethod(), request, timeout));
     }
 
     /** Renews a lease once. A response with TTL 0 means that the lease doesn't exist. */

@@ -50,70 +50,70 @@ public final class AuthRpc {
     }
 
     public CompletableFuture<AuthEnableResponse> enable(AuthEnableRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(AuthGrpc.getAuthEnableMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getAuthEnableMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthDisableResponse> disable(AuthDisableRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(AuthGrpc.getAuthDisableMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getAuthDisableMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthStatusResponse> status(AuthStatusRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(AuthGrpc.getAuthStatusMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getAuthStatusMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthUserAddResponse> addUser(AuthUserAddRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(AuthGrpc.getUserAddMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getUserAddMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthUserGetResponse> user(AuthUserGetRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(AuthGrpc.getUserGetMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getUserGetMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthUserListResponse> users(AuthUserListRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(AuthGrpc.getUserListMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getUserListMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthUserDeleteResponse> deleteUser(AuthUserDeleteRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(AuthGrpc.getUserDeleteMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getUserDeleteMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthUserChangePasswordResponse> changePassword(
             AuthUserChangePasswordRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(AuthGrpc.getUserChangePasswordMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getUserChangePasswordMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthUserGrantRoleResponse> grantRole(AuthUserGrantRoleRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(AuthGrpc.getUserGrantRoleMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getUserGrantRoleMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthUserRevokeRoleResponse> revokeRole(
             AuthUserRevokeRoleRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(AuthGrpc.getUserRevokeRoleMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getUserRevokeRoleMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthRoleAddResponse> addRole(AuthRoleAddRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(AuthGrpc.getRoleAddMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getRoleAddMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthRoleGetResponse> role(AuthRoleGetRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(AuthGrpc.getRoleGetMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getRoleGetMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthRoleListResponse> roles(AuthRoleListRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(AuthGrpc.getRoleListMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getRoleListMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthRoleDeleteResponse> deleteRole(AuthRoleDeleteRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(AuthGrpc.getRoleDeleteMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getRoleDeleteMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthRoleGrantPermissionResponse> grantPermission(
             AuthRoleGrantPermissionRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(AuthGrpc.getRoleGrantPermissionMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getRoleGrantPermissionMethod(), request, timeout));
     }
 
     public CompletableFuture<AuthRoleRevokePermissionResponse> revokePermission(
             AuthRoleRevokePermissionRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(AuthGrpc.getRoleRevokePermissionMethod(), request, timeout));
+        return channel.call(RpcRequest.of(AuthGrpc.getRoleRevokePermissionMethod(), request, timeout));
     }
 }

@@ -28,22 +28,22 @@ public final class ClusterRpc {
     }
 
     public CompletableFuture<MemberListResponse> list(MemberListRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(ClusterGrpc.getMemberListMethod(), request, timeout));
+        return channel.call(RpcRequest.of(ClusterGrpc.getMemberListMethod(), request, timeout));
     }
 
     public CompletableFuture<MemberAddResponse> add(MemberAddRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(ClusterGrpc.getMemberAddMethod(), request, timeout));
+        return channel.call(RpcRequest.of(ClusterGrpc.getMemberAddMethod(), request, timeout));
     }
 
     public CompletableFuture<MemberRemoveResponse> remove(MemberRemoveRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(ClusterGrpc.getMemberRemoveMethod(), request, timeout));
+        return channel.call(RpcRequest.of(ClusterGrpc.getMemberRemoveMethod(), request, timeout));
     }
 
     public CompletableFuture<MemberUpdateResponse> update(MemberUpdateRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(ClusterGrpc.getMemberUpdateMethod(), request, timeout));
+        return channel.call(RpcRequest.of(ClusterGrpc.getMemberUpdateMethod(), request, timeout));
     }
 
     public CompletableFuture<MemberPromoteResponse> promote(MemberPromoteRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(ClusterGrpc.getMemberPromoteMethod(), request, timeout));
+        return channel.call(RpcRequest.of(ClusterGrpc.getMemberPromoteMethod(), request, timeout));
     }
 }

@@ -34,10 +34,7 @@ public final class ElectionRpc {
      * each attempt would be a new candidate that competes with the previous one.
      */
     public CompletableFuture<CampaignResponse> campaign(CampaignRequest request, Duration timeout) {
-        return channel.call(
-                request.getLease() == 0
-                        ? RpcRequest.nonIdempotent(ElectionGrpc.getCampaignMethod(), request, timeout)
-                        : RpcRequest.idempotent(ElectionGrpc.getCampaignMethod(), request, timeout));
+        return channel.call(RpcRequest.of(ElectionGrpc.getCampaignMethod(), request, timeout));
     }
 
     /** Streams the current leader and every later leader or proclaimed value. The stream fails with its server. */
@@ -46,6 +43,6 @@ public final class ElectionRpc {
     }
 
     public CompletableFuture<ResignResponse> resign(ResignRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(ElectionGrpc.getResignMethod(), request, timeout));
+        return channel.call(RpcRequest.of(ElectionGrpc.getResignMethod(), request, timeout));
     }
 }

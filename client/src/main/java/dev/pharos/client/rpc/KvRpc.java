@@ -69,7 +69,7 @@ public final class KvRpc {
     @Internal
     public CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout, int maxResponseBytes) {
         Function<RangeRequest, CompletableFuture<RangeResponse>> send = read -> channel.call(
-                RpcRequest.idempotent(KVGrpc.getRangeMethod(), read, timeout).withMaxResponseBytes(maxResponseBytes));
+                RpcRequest.of(KVGrpc.getRangeMethod(), read, timeout).withMaxResponseBytes(maxResponseBytes));
         return needsFloor(request)
                 ? channel.readFloor()
                         .read(
@@ -113,11 +113,11 @@ public final class KvRpc {
     }
 
     public CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(KVGrpc.getPutMethod(), request, timeout));
+        return channel.call(RpcRequest.of(KVGrpc.getPutMethod(), request, timeout));
     }
 
     public CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(KVGrpc.getDeleteRangeMethod(), request, timeout));
+        return channel.call(RpcRequest.of(KVGrpc.getDeleteRangeMethod(), request, timeout));
     }
 
     public CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
@@ -133,7 +133,7 @@ public final class KvRpc {
     }
 
     private CompletableFuture<TxnResponse> send(TxnRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(TXN, request, timeout));
+        return channel.call(RpcRequest.of(TXN, request, timeout));
     }
 
     private static boolean isSerializable(List<RequestOp> branch) {
@@ -168,6 +168,6 @@ public final class KvRpc {
     }
 
     public CompletableFuture<CompactionResponse> compact(CompactionRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(KVGrpc.getCompactMethod(), request, timeout));
+        return channel.call(RpcRequest.of(KVGrpc.getCompactMethod(), request, timeout));
     }
 }

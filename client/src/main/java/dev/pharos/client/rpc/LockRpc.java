@@ -32,14 +32,11 @@ public final class LockRpc {
      * would queue behind the previous one.
      */
     public CompletableFuture<LockResponse> lock(LockRequest request, Duration timeout) {
-        return channel.call(
-                request.getLease() == 0
-                        ? RpcRequest.nonIdempotent(LockGrpc.getLockMethod(), request, timeout)
-                        : RpcRequest.idempotent(LockGrpc.getLockMethod(), request, timeout));
+        return channel.call(RpcRequest.of(LockGrpc.getLockMethod(), request, timeout));
     }
 
     /** Never retried: the second request could release the lock after the same lease has acquired it again. */
     public CompletableFuture<UnlockResponse> unlock(UnlockRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(LockGrpc.getUnlockMethod(), request, timeout));
+        return channel.call(RpcRequest.of(LockGrpc.getUnlockMethod(), request, timeout));
     }
 }

@@ -36,27 +36,27 @@ public final class MaintenanceRpc {
     }
 
     public CompletableFuture<AlarmResponse> alarm(AlarmRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(MaintenanceGrpc.getAlarmMethod(), request, timeout));
+        return channel.call(RpcRequest.of(MaintenanceGrpc.getAlarmMethod(), request, timeout));
     }
 
     public CompletableFuture<StatusResponse> status(StatusRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(MaintenanceGrpc.getStatusMethod(), request, timeout));
+        return channel.call(RpcRequest.of(MaintenanceGrpc.getStatusMethod(), request, timeout));
     }
 
     public CompletableFuture<DefragmentResponse> defragment(DefragmentRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(MaintenanceGrpc.getDefragmentMethod(), request, timeout));
+        return channel.call(RpcRequest.of(MaintenanceGrpc.getDefragmentMethod(), request, timeout));
     }
 
     public CompletableFuture<HashKVResponse> hashKv(HashKVRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(MaintenanceGrpc.getHashKVMethod(), request, timeout));
+        return channel.call(RpcRequest.of(MaintenanceGrpc.getHashKVMethod(), request, timeout));
     }
 
     public CompletableFuture<MoveLeaderResponse> moveLeader(MoveLeaderRequest request, Duration timeout) {
-        return channel.call(RpcRequest.idempotent(MaintenanceGrpc.getMoveLeaderMethod(), request, timeout));
+        return channel.call(RpcRequest.of(MaintenanceGrpc.getMoveLeaderMethod(), request, timeout));
     }
 
     public CompletableFuture<DowngradeResponse> downgrade(DowngradeRequest request, Duration timeout) {
-        return channel.call(RpcRequest.nonIdempotent(MaintenanceGrpc.getDowngradeMethod(), request, timeout));
+        return channel.call(RpcRequest.of(MaintenanceGrpc.getDowngradeMethod(), request, timeout));
     }
 
     /** Streams a snapshot of the member's database, followed by its hash. */

@@ -70,13 +70,13 @@ final class LocksAndElectionsTest extends ClientTestBase {
                     .build();
             client.rpc()
                     .channel()
-                    .call(RpcRequest.nonIdempotent(ElectionGrpc.getProclaimMethod(), news, Requests.TIMEOUT))
+                    .call(RpcRequest.of(ElectionGrpc.getProclaimMethod(), news, Requests.TIMEOUT))
                     .join();
             assertThat(valueOf(leaders)).isEqualTo("still me");
         }
         LeaderResponse leader = client.rpc()
                 .channel()
-                .call(RpcRequest.idempotent(ElectionGrpc.getLeaderMethod(), name, Requests.TIMEOUT))
+                .call(RpcRequest.of(ElectionGrpc.getLeaderMethod(), name, Requests.TIMEOUT))
                 .join();
         assertThat(leader.getKv().getKey()).isEqualTo(leadership.getKey());
         ResignRequest end = ResignRequest.newBuilder().setLeader(leadership).build();

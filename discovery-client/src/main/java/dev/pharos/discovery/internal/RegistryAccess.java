@@ -79,7 +79,7 @@ public final class RegistryAccess {
         IsWatchedRequest request = IsWatchedRequest.newBuilder()
                 .setKey(client.namespace().addPrefix(Bytes.fromUtf8(key)).toByteString())
                 .build();
-        return channel.call(RpcRequest.idempotent(ConsumersGrpc.getIsWatchedMethod(), request, timeout))
+        return channel.call(RpcRequest.of(ConsumersGrpc.getIsWatchedMethod(), request, timeout))
                 .handle((response, failure) -> failure != null || response.getWatched());
     }
 

@@ -295,7 +295,7 @@ public final class ContinuousBackup implements AutoCloseable {
             return Optional.of(Futures.getResponse(cluster.client()
                     .rpc()
                     .channel()
-                    .call(RpcRequest.idempotent(BackupsGrpc.getReadChangesMethod(), request.build(), timeout))));
+                    .call(RpcRequest.of(BackupsGrpc.getReadChangesMethod(), request.build(), timeout))));
         } catch (CallFailedException failure) {
             if (failure.code() == Status.Code.UNIMPLEMENTED) {
                 return Optional.empty();

@@ -47,7 +47,7 @@ public record ConsoleApiClient(Client client, Duration callTimeout) {
                 .putAllParameters(parameters)
                 .build();
         try {
-            var call = RpcRequest.idempotent(ConsoleGrpc.getRenderMethod(), request, timeout);
+            var call = RpcRequest.of(ConsoleGrpc.getRenderMethod(), request, timeout);
             return parse(Futures.getResponse(client.rpc().channel().call(call)).getJson());
         } catch (CallFailedException failure) {
             if (failure.code() == Status.Code.UNIMPLEMENTED) {

@@ -133,8 +133,7 @@ public final class ClusterChannel implements AutoCloseable {
                 this::logOutage));
         this.authTokens = new AuthTokenCache(
                 options.login(),
-                request -> call(
-                        RpcRequest.idempotent(AuthGrpc.getAuthenticateMethod(), request, options.connectTimeout())));
+                request -> call(RpcRequest.of(AuthGrpc.getAuthenticateMethod(), request, options.connectTimeout())));
     }
 
     /**

@@ -385,7 +385,7 @@ final class MemberTracker {
 
         private void poll() {
             whenDone(
-                    channel.call(RpcRequest.idempotent(ClusterGrpc.getMemberListMethod(), LIST, POLL_INTERVAL)),
+                    channel.call(RpcRequest.of(ClusterGrpc.getMemberListMethod(), LIST, POLL_INTERVAL)),
                     (list, failure) -> {
                         if (list != null) {
                             onMessage(list);

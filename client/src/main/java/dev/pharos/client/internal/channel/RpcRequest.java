@@ -13,29 +13,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * A unary gRPC request, independent of the member that will serve it.
  *
- * @param retryPolicy when the request may be retried after a failure
  * @param timeout of the whole call, including connecting, logging in and retries; or {@link #UNLIMITED}
  * @param maxResponseBytes lowers the client's limit for this request
  */
-public record RpcRequest<Q, A>(
-        MethodDescriptor<Q, A> method, Q request, RetryPolicy retryPolicy, Duration timeout, int maxResponseBytes) {
+public record RpcRequest<Q, A>(MethodDescriptor<Q, A> method, Q request, Duration timeout, int maxResponseBytes) {
     /** About a hundred years. */
     public static final Duration UNLIMITED = Duration.ofDays(100 * 365);
 
     private static final int MAX_MULTIPLEXED_PAIRS = 64;
 
-    /** Creates a request that may be retried even if it may have been applied. */
-    public static <Q, A> RpcRequest<Q, A> idempotent(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
-        return new RpcRequest<>(method, request, RetryPolicy.REPEATABLE, timeout, Integer.MAX_VALUE);
-    }
-
-    /** Creates a request that is never retried once it may have been applied. */
-    public static <Q, A> RpcRequest<Q, A> nonIdempotent(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
-        return new RpcRequest<>(method, request, RetryPolicy.ONCE, timeout, Integer.MAX_VALUE);
+    public static <Q, A> RpcRequest<Q, A> of(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
+        return new RpcRequest<>(method, request, timeout, Integer.MAX_VALUE);
     }
 
     public RpcRequest<Q, A> withMaxResponseBytes(int bytes) {
-        return new RpcRequest<>(method, request, retryPolicy, timeout, bytes);
+        return new RpcRequest<>(method, request, timeout, bytes);
     }
 
     /** Returns whether a call has failed because its response exceeded a limit of the client. */
@@ -47,6 +39,10 @@ public record RpcRequest<Q, A>(
     /** Returns the properties of the method. */
     Rpc rpc() {
         return Rpc.of(method);
+    }
+
+    RetryPolicy retryPolicy() {
+        return rpc().retryPolicy(request);
     }
 
     /** Returns whether the request is short, and its response probably too, so that it can share a stream. */

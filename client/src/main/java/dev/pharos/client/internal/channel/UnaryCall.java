@@ -301,7 +301,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             return;
         }
         // Every user may list the members. The health check has no token, so its response may lack the term.
-        detach(channel.call(RpcRequest.idempotent(
+        detach(channel.call(RpcRequest.of(
                         ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance(), request.timeout()))
                 .thenAccept(members -> {
                     if (members.getHeader().getRaftTerm() > term && running == latest) {

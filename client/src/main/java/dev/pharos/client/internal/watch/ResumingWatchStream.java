@@ -253,8 +253,7 @@ public final class ResumingWatchStream implements AutoCloseable {
         }
         int rejectedGeneration = generation;
         whenDone(
-                channel.call(
-                        RpcRequest.idempotent(KVGrpc.getRangeMethod(), watch.countRequest(), PERMISSION_CHECK_TIMEOUT)),
+                channel.call(RpcRequest.of(KVGrpc.getRangeMethod(), watch.countRequest(), PERMISSION_CHECK_TIMEOUT)),
                 (found, thrown) -> runOnEventLoop(() -> {
                     if (thrown instanceof CallFailedException failure && !isTransient(failure)) {
                         watch.deliverRejection(

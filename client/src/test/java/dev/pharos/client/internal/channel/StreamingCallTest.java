@@ -85,7 +85,7 @@ final class StreamingCallTest {
     }
 
     private void put(String key) {
-        channel.call(RpcRequest.nonIdempotent(KVGrpc.getPutMethod(), Requests.put(key, ""), Requests.TIMEOUT))
+        channel.call(RpcRequest.of(KVGrpc.getPutMethod(), Requests.put(key, ""), Requests.TIMEOUT))
                 .join();
     }
 

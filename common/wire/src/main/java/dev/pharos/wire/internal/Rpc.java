@@ -14,6 +14,7 @@ import static dev.pharos.wire.internal.Rpc.Trait.LOCAL;
 import static dev.pharos.wire.internal.Rpc.Trait.MULTIPLEXED;
 import static dev.pharos.wire.internal.Rpc.Trait.ON_LEARNER;
 import static dev.pharos.wire.internal.Rpc.Trait.RELEASES;
+import static dev.pharos.wire.internal.Rpc.Trait.REPEATABLE;
 import static dev.pharos.wire.internal.Rpc.Trait.WAITS;
 
 import com.google.protobuf.ByteString;
@@ -74,8 +75,8 @@ public enum Rpc {
     COMPACT("etcdserverpb.KV/Compact", WRITE, ROOT),
     WATCH("etcdserverpb.Watch/Watch", READ, FOOTPRINT, WAITS),
 
-    LEASE_GRANT("etcdserverpb.Lease/LeaseGrant", WRITE, USER, MULTIPLEXED),
-    LEASE_REVOKE("etcdserverpb.Lease/LeaseRevoke", WRITE, USER, MULTIPLEXED, RELEASES),
+    LEASE_GRANT("etcdserverpb.Lease/LeaseGrant", WRITE, USER, MULTIPLEXED, REPEATABLE),
+    LEASE_REVOKE("etcdserverpb.Lease/LeaseRevoke", WRITE, USER, MULTIPLEXED, RELEASES, REPEATABLE),
     LEASE_KEEP_ALIVE("etcdserverpb.Lease/LeaseKeepAlive", UNLOGGED, USER),
     LEASE_TIME_TO_LIVE("etcdserverpb.Lease/LeaseTimeToLive", READ, USER),
     LEASE_LEASES("etcdserverpb.Lease/LeaseLeases", READ, USER, LOCAL),
@@ -87,12 +88,12 @@ public enum Rpc {
     MEMBER_PROMOTE("etcdserverpb.Cluster/MemberPromote", WRITE, ROOT),
 
     STATUS("etcdserverpb.Maintenance/Status", READ, USER, LOCAL, ON_LEARNER),
-    ALARM("etcdserverpb.Maintenance/Alarm", READ_OR_WRITE, ROOT_TO_WRITE),
+    ALARM("etcdserverpb.Maintenance/Alarm", READ_OR_WRITE, ROOT_TO_WRITE, REPEATABLE),
     DEFRAGMENT("etcdserverpb.Maintenance/Defragment", UNLOGGED, ROOT, LOCAL),
     HASH("etcdserverpb.Maintenance/Hash", READ, ROOT, LOCAL),
     HASH_KV("etcdserverpb.Maintenance/HashKV", READ, BACKUP, LOCAL),
     SNAPSHOT("etcdserverpb.Maintenance/Snapshot", READ, BACKUP, LOCAL, ON_LEARNER),
-    MOVE_LEADER("etcdserverpb.Maintenance/MoveLeader", UNLOGGED, ROOT, LOCAL),
+    MOVE_LEADER("etcdserverpb.Maintenance/MoveLeader", UNLOGGED, ROOT, LOCAL, REPEATABLE),
     DOWNGRADE("etcdserverpb.Maintenance/Downgrade", WRITE, ROOT, LOCAL),
 
     AUTHENTICATE("etcdserverpb.Auth/Authenticate", READ, FOOTPRINT),
@@ -117,7 +118,7 @@ public enum Rpc {
     UNLOCK("v3lockpb.Lock/Unlock", WRITE, FOOTPRINT, RELEASES),
     CAMPAIGN("v3electionpb.Election/Campaign", WRITE, FOOTPRINT, WAITS),
     PROCLAIM("v3electionpb.Election/Proclaim", WRITE, FOOTPRINT),
-    RESIGN("v3electionpb.Election/Resign", WRITE, FOOTPRINT, RELEASES),
+    RESIGN("v3electionpb.Election/Resign", WRITE, FOOTPRINT, RELEASES, REPEATABLE),
     LEADER("v3electionpb.Election/Leader", READ, FOOTPRINT),
     OBSERVE("v3electionpb.Election/Observe", READ, FOOTPRINT, WAITS),
 
@@ -186,6 +187,8 @@ public enum Rpc {
 
         /** The method frees something that other clients may be waiting for; see {@link Rpc#releases}. */
         RELEASES,
+        /** The method has an effect, but applying a request twice is harmless; see {@link Rpc#retryPolicy}. */
+        REPEATABLE,
         /** A member accepts the method without a leader. */
         LOCAL
     }
@@ -285,6 +288,16 @@ public enum Rpc {
     /** Returns whether the call waits without holding anything, so that it can be retried on another member. */
     public boolean isWaitingRead() {
         return effect == READ && has(WAITS);
+    }
+
+    /** Returns when a client may send a unary request again. */
+    public RetryPolicy retryPolicy(Object request) {
+        // Without a lease, each attempt would be a new contender that waits for the previous one.
+        boolean isRepeatable = effect == READ
+                || has(REPEATABLE)
+                || (this == LOCK && ((LockRequest) request).getLease() != 0)
+                || (this == CAMPAIGN && ((CampaignRequest) request).getLease() != 0);
+        return isRepeatable ? RetryPolicy.REPEATABLE : RetryPolicy.ONCE;
     }
 
     /** Returns whether a request of this method enters the Raft log.  */

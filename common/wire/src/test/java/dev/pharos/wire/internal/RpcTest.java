@@ -3,6 +3,8 @@ package dev.pharos.wire.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.proto.v3lockpb.LockRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,5 +55,15 @@ class RpcTest {
                         .isInstanceOf(ClassCastException.class);
             }
         }
+    }
+
+    @Test
+    void a_write_is_repeated_only_if_that_is_harmless() {
+        assertThat(Stream.of(Rpc.values()).filter(rpc -> rpc.has(Rpc.Trait.REPEATABLE)))
+                .containsExactly(Rpc.LEASE_GRANT, Rpc.LEASE_REVOKE, Rpc.ALARM, Rpc.MOVE_LEADER, Rpc.RESIGN);
+        assertThat(Rpc.TXN.retryPolicy(TxnRequest.getDefaultInstance())).isEqualTo(RetryPolicy.ONCE);
+        assertThat(Rpc.LOCK.retryPolicy(LockRequest.getDefaultInstance())).isEqualTo(RetryPolicy.ONCE);
+        assertThat(Rpc.LOCK.retryPolicy(LockRequest.newBuilder().setLease(1).build()))
+                .isEqualTo(RetryPolicy.REPEATABLE);
     }
 }

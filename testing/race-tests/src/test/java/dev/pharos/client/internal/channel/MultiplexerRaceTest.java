@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("nightly")
 class MultiplexerRaceTest {
     private static final RpcRequest<?, ?> PUT =
-            RpcRequest.nonIdempotent(KVGrpc.getPutMethod(), PutRequest.getDefaultInstance(), RpcRequest.UNLIMITED);
+            RpcRequest.of(KVGrpc.getPutMethod(), PutRequest.getDefaultInstance(), RpcRequest.UNLIMITED);
 
     @Test
     void a_call_that_starts_while_a_batch_is_sent_is_also_sent() {
