@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.formats.internal.ApplicationRole.Grant;
+import dev.pharos.formats.registry.InternalRegistryKeys;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.server.embedded.LocalCluster;
@@ -133,7 +134,7 @@ final class TestSite implements AutoCloseable {
 
     Optional<SiteLink> link(String site, String prefix) {
         Map<String, String> keys = read(SiteKeys.LINKS);
-        return SiteLink.read(
+        return InternalRegistryKeys.readLink(
                 new SiteKeys(site),
                 prefix,
                 key -> Optional.ofNullable(keys.get(key.substring(SiteKeys.LINKS.length())))

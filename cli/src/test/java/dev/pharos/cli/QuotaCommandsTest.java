@@ -15,6 +15,7 @@ import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.watch.InternalWatchers;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
@@ -243,7 +244,7 @@ final class QuotaCommandsTest {
                 created.completeExceptionally(reason);
             }
         });
-        watcher.whenCreated(() -> created.complete(null));
+        InternalWatchers.whenCreated(watcher, () -> created.complete(null));
         created.orTimeout(1, TimeUnit.MINUTES).join();
         return watcher;
     }

@@ -1,16 +1,15 @@
 package dev.pharos.client;
 
-import com.google.protobuf.ByteString;
 import dev.pharos.client.internal.Attachments;
 import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.internal.channel.ClusterChannel;
-import dev.pharos.client.internal.channel.RpcRequest;
-import dev.pharos.client.kv.AsyncKv;
+import dev.pharos.client.internal.channel.RecipeRpc;
+import dev.pharos.client.kv.InternalKv;
 import dev.pharos.client.kv.Kv;
-import dev.pharos.client.lease.AsyncLeases;
+import dev.pharos.client.lease.InternalLeases;
 import dev.pharos.client.lease.LeaseRenewalService;
 import dev.pharos.client.lease.Leases;
 import dev.pharos.client.model.CallFailedException;
@@ -20,19 +19,6 @@ import dev.pharos.client.watch.WatchClient.WatchStartPolicy;
 import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
-import dev.pharos.wire.Internal;
-import dev.pharos.wire.internal.QueueMembership;
-import dev.pharos.wire.proto.pharospb.AddRequest;
-import dev.pharos.wire.proto.pharospb.AddResponse;
-import dev.pharos.wire.proto.pharospb.ClaimRequest;
-import dev.pharos.wire.proto.pharospb.ClaimResponse;
-import dev.pharos.wire.proto.pharospb.CountersGrpc;
-import dev.pharos.wire.proto.pharospb.QueuesGrpc;
-import dev.pharos.wire.proto.pharospb.ReleaseRequest;
-import dev.pharos.wire.proto.pharospb.ReleaseResponse;
-import dev.pharos.wire.proto.pharospb.TurnRequest;
-import dev.pharos.wire.proto.pharospb.TurnsGrpc;
-import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -79,8 +65,9 @@ public final class Client implements AutoCloseable {
         this.dispatcher = dispatcher;
         this.renewalService = new LeaseRenewalService(channel, timeout, dispatcher);
         this.rpc = new RpcClient(channel, renewalService);
-        this.kv = new Kv(new AsyncKv(rpc.kv(), namespace, timeout, dispatcher));
-        this.leases = new Leases(new AsyncLeases(rpc.leases(), namespace, timeout, dispatcher));
+        this.kv = InternalKv.newKv(InternalKv.newAsyncKv(rpc.kv(), namespace, timeout, dispatcher));
+        this.leases =
+                InternalLeases.newLeases(InternalLeases.newAsyncLeases(rpc.leases(), namespace, timeout, dispatcher));
         this.background = new BackgroundTasks(dispatcher);
         this.watchClient = new WatchClient(channel, kv.async(), namespace, dispatcher, background);
     }
@@ -113,13 +100,8 @@ public final class Client implements AutoCloseable {
         return new Client(channel.forEndpoint(endpoint), application, namespace, timeout, dispatcher);
     }
 
-    /**
-     * Returns a client that has the permissions of another user, and shares the connections of this one.
-     *
-     * @hidden
-     */
-    @Internal
-    public Client forUser(Credentials credentials) {
+    /** Returns a client that has the permissions of another user, and shares the connections of this one. */
+    Client forUser(Credentials credentials) {
         return new Client(
                 channel.forLogin(ClientBuilder.toLogin(credentials)), Optional.empty(), namespace, timeout, dispatcher);
     }
@@ -178,92 +160,17 @@ public final class Client implements AutoCloseable {
         return watchClient.open(options, listener, WatchStartPolicy.ENDLESS);
     }
 
-    /**
-     * Returns whether the recipes may use the Pharos extensions of etcd's API at the active member.
-     *
-     * @hidden
-     */
-    @Internal
-    public boolean supportsExtensions() {
-        return channel.supportsExtensions();
+    RecipeRpc recipeRpc() {
+        return new RecipeRpc(channel, namespace, timeout);
     }
 
-    /**
-     * Lets the server wait until a key is the oldest in its queue. The future completes on the network thread.
-     *
-     * @hidden
-     */
-    @Internal
-    public CompletableFuture<?> awaitTurn(QueueMembership queue, String key, long createRevision) {
-        TurnRequest request = TurnRequest.newBuilder()
-                .setName(namespace.addPrefix(queue.name()).toByteString())
-                .addAllParts(queue.parts().stream().map(Bytes::toByteString).toList())
-                .setKey(namespace.addPrefix(ByteString.copyFromUtf8(key)))
-                .setCreateRevision(createRevision)
-                .build();
-        return channel.call(RpcRequest.of(TurnsGrpc.getAwaitTurnMethod(), request, RpcRequest.UNLIMITED));
-    }
-
-    /**
-     * Deletes the keys of a lock's holder, and lets the next holder begin before the deletion is committed. The future
-     * completes on the network thread, with whether all keys existed.
-     *
-     * @hidden
-     */
-    @Internal
-    public CompletableFuture<Boolean> release(List<String> keys, long createRevision) {
-        ReleaseRequest.Builder request = ReleaseRequest.newBuilder().setCreateRevision(createRevision);
-        keys.forEach(key -> request.addKeys(namespace.addPrefix(ByteString.copyFromUtf8(key))));
-        return channel.call(RpcRequest.of(TurnsGrpc.getReleaseMethod(), request.build(), timeout))
-                .thenApply(ReleaseResponse::getDeleted);
-    }
-
-    /**
-     * Lets the server add a number to a counter. The future completes on the network thread.
-     *
-     * @hidden
-     */
-    @Internal
-    public CompletableFuture<AddResponse> add(AddRequest request) {
-        AddRequest inNamespace = request.toBuilder()
-                .setKey(namespace.addPrefix(request.getKey()))
-                .setReceiptKey(namespace.addPrefix(request.getReceiptKey()))
-                .setFenceKey(namespace.addPrefix(request.getFenceKey()))
-                .setTurnPrefix(namespace.addPrefix(request.getTurnPrefix()))
-                .build();
-        return channel.call(RpcRequest.of(CountersGrpc.getAddMethod(), inNamespace, timeout));
-    }
-
-    /**
-     * Lets the server claim items of a work queue. The future completes on the network thread.
-     *
-     * @hidden
-     */
-    @Internal
-    public CompletableFuture<ClaimResponse> claim(ClaimRequest request) {
-        ClaimRequest prefixed = request.toBuilder()
-                .setName(namespace.addPrefix(request.getName()))
-                .build();
-        return channel.call(RpcRequest.of(QueuesGrpc.getClaimMethod(), prefixed, timeout));
-    }
-
-    /**
-     * Returns the prefix of all keys, for calls that have no method here.
-     *
-     * @hidden
-     */
-    @Internal
-    public Namespace namespace() {
+    /** Returns the prefix of all keys, for calls that have no method here. */
+    Namespace namespace() {
         return namespace;
     }
 
-    /**
-     * Returns the dispatcher that runs callbacks and completes futures, outside of the network thread.
-     *
-     * @hidden
-     */
-    @Internal
-    public CallbackDispatcher dispatcher() {
+    /** Returns the dispatcher that runs callbacks and completes futures, outside of the network thread. */
+    CallbackDispatcher dispatcher() {
         return dispatcher;
     }
 
@@ -275,23 +182,13 @@ public final class Client implements AutoCloseable {
         return background.problems(none -> false);
     }
 
-    /**
-     * Returns the policy for background work.
-     *
-     * @hidden
-     */
-    @Internal
-    public BackgroundTasks background() {
+    /** Returns the policy for background work. */
+    BackgroundTasks background() {
         return background;
     }
 
-    /**
-     * Returns the state that the recipes keep for this client.
-     *
-     * @hidden
-     */
-    @Internal
-    public Attachments attachments() {
+    /** Returns the state that the recipes keep for this client. */
+    Attachments attachments() {
         return attachments;
     }
 

@@ -1,7 +1,6 @@
 package dev.pharos.client;
 
 import dev.pharos.client.internal.CredentialsFile;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.GoDuration;
 import dev.pharos.wire.internal.SrvRecord;
 import dev.pharos.wire.internal.SrvResolver;
@@ -117,11 +116,8 @@ public final class ConnectionFlags {
     /**
      * Returns the environment in which the credentials file, if there is one, has replaced the variables of
      * {@code etcdctl}. The login stays in the file, so that clients notice when it changes.
-     *
-     * @hidden
      */
-    @Internal
-    public static Map<String, String> withCredentialsFile(Map<String, String> flags, Map<String, String> environment) {
+    static Map<String, String> withCredentialsFile(Map<String, String> flags, Map<String, String> environment) {
         String given = flags.getOrDefault("credentials", "");
         String path = given.isEmpty() ? environment.getOrDefault(CredentialsFile.VARIABLE, "") : given;
         if (path.isEmpty()) {

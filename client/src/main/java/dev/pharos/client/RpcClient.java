@@ -65,22 +65,12 @@ public final class RpcClient {
         return new WatchQueue(channel);
     }
 
-    /**
-     * Returns etcd's Lock service, for etcdctl. Applications use the recipes.
-     *
-     * @hidden
-     */
-    @Internal
+    /** Returns etcd's Lock service, for etcdctl. Applications use the recipes. */
     public LockRpc locks() {
         return new LockRpc(channel);
     }
 
-    /**
-     * Returns etcd's Election service, for etcdctl. Applications use the recipes.
-     *
-     * @hidden
-     */
-    @Internal
+    /** Returns etcd's Election service, for etcdctl. Applications use the recipes. */
     public ElectionRpc elections() {
         return new ElectionRpc(channel);
     }

@@ -1,6 +1,5 @@
 package dev.pharos.client;
 
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.tls.ClientTls;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -60,13 +59,8 @@ public record TlsOptions(
         toClientTls().loadForGrpc();
     }
 
-    /**
-     * Returns these options in the form that all Pharos components share.
-     *
-     * @hidden
-     */
-    @Internal
-    public ClientTls toClientTls() {
+    /** Returns these options in the form that all Pharos components share. */
+    ClientTls toClientTls() {
         return new ClientTls(caCertificates, certificate, key, verification == Verification.CHECKED, serverName);
     }
 }

@@ -116,8 +116,8 @@ final class MultiplexingTest {
         try (Client client = connect(Client.builder().namespace("app/"))) {
             client.kv().put("q/holder", "");
             long revision = client.kv().put("q/waiter", "").revision();
-            CompletableFuture<?> turn =
-                    client.awaitTurn(new QueueMembership(Bytes.fromUtf8("q"), List.of()), "q/waiter", revision);
+            CompletableFuture<?> turn = InternalClients.recipeRpc(client)
+                    .awaitTurn(new QueueMembership(Bytes.fromUtf8("q"), List.of()), "q/waiter", revision);
             client.kv().get("none");
             proxy.breakConnections();
             client.kv().get("none");

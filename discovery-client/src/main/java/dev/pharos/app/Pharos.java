@@ -6,12 +6,14 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.CacheDirectory;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.channel.ClusterChannel.KeyAccess;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.InternalDiscovery;
 import dev.pharos.discovery.internal.OwnPermissions;
 import dev.pharos.discovery.internal.RegistryAccess;
 import dev.pharos.formats.internal.ApplicationKeys;
@@ -22,7 +24,6 @@ import dev.pharos.recipes.config.SharedConfig;
 import dev.pharos.recipes.internal.config.DiskCache;
 import dev.pharos.recipes.internal.contention.SessionPositions;
 import dev.pharos.recipes.session.Session;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.error.EtcdError;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,7 +128,7 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
 
     private DiscoveryClient openDiscovery() {
         DiscoveryOptions given = options.discovery();
-        return DiscoveryClient.of(
+        return InternalDiscovery.newClient(
                 client(),
                 given,
                 options.cacheDirectory().map(root -> DiskCache.pathOf(root, client(), application, given.keys())));
@@ -175,8 +176,8 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
         }
         // One missing permission makes many tasks fail. Denials are listed by task only if none has named a key.
         boolean isExplained = !deniedKeys().isEmpty();
-        problems.addAll(
-                client().background().problems(rejection -> isExplained && rejection.is(EtcdError.PERMISSION_DENIED)));
+        problems.addAll(InternalClients.background(client())
+                .problems(rejection -> isExplained && rejection.is(EtcdError.PERMISSION_DENIED)));
         client().rpc().channel().credentialsProblem().ifPresent(problems::add);
         configs.forEach(config -> config.problem().ifPresent(problems::add));
         return new PharosHealth(problems);
@@ -229,12 +230,7 @@ public final class Pharos extends RecipeScope implements AutoCloseable {
                         Futures.awaitCompletion(SessionPositions.of(open).stopWorkers(), WORKER_TIMEOUT));
     }
 
-    /**
-     * Tells leaders and long-running holders of locks to stop, and {@linkplain #stopWorkers stops the workers}.
-     *
-     * @hidden
-     */
-    @Internal
+    /** Tells leaders and long-running holders of locks to stop, and {@linkplain #stopWorkers stops the workers}. */
     public void drainRecipes() {
         session.ifOpen().ifPresent(open -> detach(SessionPositions.of(open).drain()));
         stopWorkers();

@@ -9,6 +9,7 @@ import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.DiscoveryOptions.DrainAcks;
 import dev.pharos.discovery.admin.DiscoveryAdmin;
 import dev.pharos.discovery.catalog.CatalogBudget;
+import dev.pharos.discovery.catalog.InternalServiceViews;
 import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.catalog.ServiceLocator;
 import dev.pharos.discovery.catalog.ServiceView;
@@ -19,6 +20,7 @@ import dev.pharos.discovery.metrics.DiscoveryHealth;
 import dev.pharos.discovery.metrics.ServiceStats;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.AdvertisedAddress;
+import dev.pharos.discovery.registration.InternalRegistrations;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
 import dev.pharos.discovery.registration.RegistrationRequest;
@@ -26,7 +28,6 @@ import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.recipes.internal.config.DiskCache;
-import dev.pharos.wire.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,11 +130,8 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
 
     /**
      * Creates a discovery client whose cache is in another directory than the default one, unless the options name one.
-     *
-     * @hidden
      */
-    @Internal
-    public static DiscoveryClient of(Client client, DiscoveryOptions options, Optional<Path> defaultCache) {
+    static DiscoveryClient of(Client client, DiscoveryOptions options, Optional<Path> defaultCache) {
         return new DiscoveryClient(client, false, options, defaultCache);
     }
 
@@ -182,7 +180,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
      */
     public Registration register(RegistrationRequest request) {
         Lifetime lifetime = request.options().lifetime();
-        Registration registration = Registration.start(
+        Registration registration = InternalRegistrations.start(
                 client,
                 lifetime == Lifetime.OTHER_PROCESS ? sessionsForOthers : sessions,
                 keys,
@@ -238,7 +236,8 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         // Other sites do not read the acknowledgements of this site.
         Subscription acknowledgements =
                 site.isEmpty() || site.equals(options.site()) ? acknowledge(name, catalog) : () -> {};
-        return new ServiceView(name, fullName, catalog, acknowledgements, options.loadBalancer(), options.metrics());
+        return InternalServiceViews.newServiceView(
+                name, fullName, catalog, acknowledgements, options.loadBalancer(), options.metrics());
     }
 
     private ServiceCatalog.Options catalogOptions(Optional<Path> file) {
@@ -277,13 +276,8 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         return new DiscoveryHealth(stats);
     }
 
-    /**
-     * Opens a catalog of all services. The caller closes it.
-     *
-     * @hidden
-     */
-    @Internal
-    public ServiceCatalog catalog() {
+    /** Opens a catalog of all services. The caller closes it. */
+    ServiceCatalog catalog() {
         return ServiceCatalog.open(client, keys, keys.rootPrefix(), catalogOptions(cacheFile("all")));
     }
 

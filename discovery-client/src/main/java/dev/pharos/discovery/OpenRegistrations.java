@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.internal.ShutdownHook;
+import dev.pharos.discovery.registration.InternalRegistrations;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationOptions;
 import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
@@ -29,10 +30,10 @@ final class OpenRegistrations implements ShutdownHook.Participant {
 
     void add(Registration registration, RegistrationOptions options) {
         open.put(registration, options);
-        detach(registration.whenClosed().thenRun(() -> open.remove(registration)));
+        detach(InternalRegistrations.whenClosed(registration).thenRun(() -> open.remove(registration)));
         if (options.lifetime() == Lifetime.THIS_PROCESS) {
             changeHookUsers(1);
-            detach(registration.whenClosed().thenRun(() -> changeHookUsers(-1)));
+            detach(InternalRegistrations.whenClosed(registration).thenRun(() -> changeHookUsers(-1)));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.pharos.recipes;
 
+import dev.pharos.client.model.PharosException;
 import dev.pharos.wire.value.Bytes;
 import java.util.Collection;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.List;
  * Thrown when an optimistic update gives up because other clients changed its keys before every attempt. Nothing was
  * written.
  */
-public final class WriteConflictException extends RuntimeException {
+public final class WriteConflictException extends PharosException {
     private static final long serialVersionUID = 1;
 
     private final transient List<Bytes> keys;

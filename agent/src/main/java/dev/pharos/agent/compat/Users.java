@@ -9,6 +9,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.agent.compat.User.Permissions;
 import dev.pharos.client.Client;
 import dev.pharos.client.Credentials;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.rpc.AuthRpc;
@@ -89,7 +90,8 @@ final class Users implements AutoCloseable {
         this.defaultToken = defaultToken;
         this.openMarker = openMarker;
         // Without any token, the name in the agent's certificate would count as the user.
-        this.guest = new User("", "", cluster.forUser(new Credentials.Token("anonymous")), Permissions.ALL);
+        this.guest =
+                new User("", "", InternalClients.forUser(cluster, new Credentials.Token("anonymous")), Permissions.ALL);
         this.isAuthDisabled = new CachedValue<>(
                 AUTH_STATUS_LIFETIME,
                 this::loadIsAuthDisabled,
@@ -203,7 +205,8 @@ final class Users implements AutoCloseable {
 
     private CompletableFuture<User> logInFirstTime(String token) {
         String name = token.substring(0, token.indexOf(':'));
-        Client client = cluster.forUser(new Credentials.UserPassword(name, token.substring(name.length() + 1)));
+        Client client = InternalClients.forUser(
+                cluster, new Credentials.UserPassword(name, token.substring(name.length() + 1)));
         Login login = new Login(
                 client,
                 new CachedValue<>(

@@ -9,6 +9,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.common.collect.Sets;
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.kv.Get;
 import dev.pharos.discovery.catalog.CatalogBudget;
 import dev.pharos.discovery.catalog.CatalogUpdate;
@@ -122,7 +123,7 @@ public final class FollowedServices implements AutoCloseable {
         this.client = client;
         this.options = options;
         this.listener = listener;
-        this.serial = client.dispatcher().serialExecutor();
+        this.serial = InternalClients.dispatcher(client).serialExecutor();
         this.single = Caffeine.newBuilder()
                 .maximumSize(MAX_SERVICES)
                 .expireAfterAccess(MAX_UNUSED)

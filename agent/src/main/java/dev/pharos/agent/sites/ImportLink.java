@@ -1,6 +1,7 @@
 package dev.pharos.agent.sites;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
@@ -66,7 +67,7 @@ public final class ImportLink implements AutoCloseable {
         this.selector = LeaderSelector.of(election, options.agent(), this::lead);
         selector.autoRequeue();
         selector.start();
-        target.dispatcher().serialExecutor().execute(this::checkFlags);
+        InternalClients.dispatcher(target).serialExecutor().execute(this::checkFlags);
     }
 
     /** Checks the flags at startup, because a standby agent would otherwise fail only when it has to take over. */

@@ -3,6 +3,7 @@ package dev.pharos.agent.sites;
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.watch.InternalWatchers;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchListener;
@@ -62,7 +63,7 @@ final class SourceFeed implements WatchListener, AutoCloseable {
                         .failOnRejection()
                         .withMaxRevisionBytes(MAX_BYTES),
                 this);
-        watcher.whenCreated(() -> items.add(new Opened()));
+        InternalWatchers.whenCreated(watcher, () -> items.add(new Opened()));
     }
 
     @Override

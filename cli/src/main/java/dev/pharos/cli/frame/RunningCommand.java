@@ -8,6 +8,7 @@ import dev.pharos.cli.frame.output.ResponseFormat;
 import dev.pharos.cli.frame.output.ResponseFormat.ByteDisplay;
 import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.RpcClient;
 import dev.pharos.client.internal.CredentialsFile;
 import dev.pharos.client.internal.Futures;
@@ -414,7 +415,7 @@ public final class RunningCommand implements AutoCloseable {
                     && variables.getOrDefault(CredentialsFile.VARIABLE, "").isEmpty()) {
                 return variables;
             }
-            Map<String, String> replaced = ConnectionFlags.withCredentialsFile(
+            Map<String, String> replaced = InternalClients.withCredentialsFile(
                     Maps.transformValues(arguments.values(), ByteText::toUnicode),
                     Maps.transformValues(variables, ByteText::toUnicode));
             return Maps.transformValues(replaced, ByteText::ofUnicode);

@@ -44,7 +44,13 @@ public record Namespace(Bytes prefix) {
     }
 
     public KeyValue removePrefix(dev.pharos.wire.proto.mvccpb.KeyValue pair) {
-        return removePrefix(KeyValue.of(pair));
+        return removePrefix(new KeyValue(
+                Bytes.fromByteString(pair.getKey()),
+                Bytes.fromByteString(pair.getValue()),
+                pair.getCreateRevision(),
+                pair.getModRevision(),
+                pair.getVersion(),
+                pair.getLease()));
     }
 
     public RangeRequest addPrefix(RangeRequest request) {

@@ -7,7 +7,6 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.rpc.KvRpc;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
@@ -28,9 +27,7 @@ public final class AsyncKv {
     private final Duration timeout;
     private final CallbackDispatcher dispatcher;
 
-    /** @hidden */
-    @Internal
-    public AsyncKv(KvRpc rpc, Namespace namespace, Duration timeout, CallbackDispatcher dispatcher) {
+    AsyncKv(KvRpc rpc, Namespace namespace, Duration timeout, CallbackDispatcher dispatcher) {
         this.rpc = rpc;
         this.namespace = namespace;
         this.decoder = new ResultDecoder(namespace);
@@ -108,23 +105,15 @@ public final class AsyncKv {
         return Futures.map(rpc.put(namespace.addPrefix(request.request()), timeout), decoder::put);
     }
 
-    /**
-     * Like {@link #delete(Delete)}, but completes on the network thread.
-     *
-     * @hidden
-     */
-    @Internal
-    public CompletableFuture<DeleteResult> send(Delete request) {
+    /** Like {@link #delete(Delete)}, but completes on the network thread. */
+    CompletableFuture<DeleteResult> send(Delete request) {
         return Futures.map(rpc.delete(namespace.addPrefix(request.request()), timeout), decoder::delete);
     }
 
     /**
      * Like {@link #commit}, but completes on the network thread, where nothing may block. That saves a thread switch.
-     *
-     * @hidden
      */
-    @Internal
-    public CompletableFuture<TxnResult> send(Txn request) {
+    CompletableFuture<TxnResult> send(Txn request) {
         return Futures.map(rpc.txn(namespace.addPrefix(request.request()), timeout), decoder::txn);
     }
 

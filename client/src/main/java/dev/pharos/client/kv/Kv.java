@@ -3,7 +3,6 @@ package dev.pharos.client.kv;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
@@ -20,9 +19,7 @@ import java.util.stream.Stream;
 public final class Kv {
     private final AsyncKv async;
 
-    /** @hidden */
-    @Internal
-    public Kv(AsyncKv async) {
+    Kv(AsyncKv async) {
         this.async = async;
     }
 

@@ -10,7 +10,6 @@ import dev.pharos.client.lease.RenewalQueue.RenewalResult;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.Endpoint;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
@@ -38,9 +37,7 @@ public final class AsyncLeases {
     private final Duration timeout;
     private final CallbackDispatcher dispatcher;
 
-    /** @hidden */
-    @Internal
-    public AsyncLeases(LeaseRpc rpc, Namespace namespace, Duration timeout, CallbackDispatcher dispatcher) {
+    AsyncLeases(LeaseRpc rpc, Namespace namespace, Duration timeout, CallbackDispatcher dispatcher) {
         this.rpc = rpc;
         this.renewalService = rpc.renewalService();
         this.namespace = namespace;

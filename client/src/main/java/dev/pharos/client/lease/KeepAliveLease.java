@@ -5,7 +5,6 @@ import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.model.Subscription;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.DurationText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -165,11 +164,8 @@ public final class KeepAliveLease implements AutoCloseable {
     /**
      * Reports the lease as lost now, and leaves it to expire. Unlike a revocation, that gives holders of locks their
      * usual time to stop.
-     *
-     * @hidden
      */
-    @Internal
-    public void reportLoss(LeaseLossReason reason) {
+    void reportLoss(LeaseLossReason reason) {
         markLost(reason);
         renewalService.refresh(this);
     }

@@ -2,7 +2,6 @@ package dev.pharos.client.lease;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.wire.Internal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,9 +18,7 @@ public final class Leases {
     /** For the blocking methods: their futures complete on the network thread, so that no callback thread is needed. */
     private final AsyncLeases direct;
 
-    /** @hidden */
-    @Internal
-    public Leases(AsyncLeases async) {
+    Leases(AsyncLeases async) {
         this.async = async;
         this.direct = async.direct();
     }

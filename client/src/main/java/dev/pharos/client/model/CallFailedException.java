@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown if a call failed. The call was not applied, unless the exception is a {@link CallOutcomeUnknownException}. */
-public sealed class CallFailedException extends RuntimeException permits CallOutcomeUnknownException {
+public sealed class CallFailedException extends PharosException permits CallOutcomeUnknownException {
     private static final long serialVersionUID = 1;
     private static final String CLOSED = "the client is closed";
     private static final String REVISION_TOO_LARGE = "its events are too large for one batch";

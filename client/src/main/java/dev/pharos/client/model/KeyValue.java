@@ -1,6 +1,5 @@
 package dev.pharos.client.model;
 
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 
 /**
@@ -12,21 +11,6 @@ import dev.pharos.wire.value.Bytes;
  * @param lease the id of the lease that the key is bound to; 0 for none
  */
 public record KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {
-    /**
-     * Converts the protobuf message without copying its bytes.
-     *
-     * @hidden
-     */
-    @Internal
-    public static KeyValue of(dev.pharos.wire.proto.mvccpb.KeyValue message) {
-        return new KeyValue(
-                Bytes.fromByteString(message.getKey()),
-                Bytes.fromByteString(message.getValue()),
-                message.getCreateRevision(),
-                message.getModRevision(),
-                message.getVersion(),
-                message.getLease());
-    }
 
     /** Returns a copy of this entry with the given key. */
     public KeyValue withKey(Bytes newKey) {

@@ -16,10 +16,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The gRPC methods of etcd's Election service. A candidate is identified by its lease.
- *
- * @hidden
  */
-@Internal
 public final class ElectionRpc {
     private final ClusterChannel channel;
 

@@ -14,10 +14,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The gRPC methods of etcd's Lock service. The holder of a lock is identified by its lease: two callers with the same
  * lease hold the lock together.
- *
- * @hidden
  */
-@Internal
 public final class LockRpc {
     private final ClusterChannel channel;
 

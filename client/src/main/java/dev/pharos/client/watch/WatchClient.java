@@ -96,12 +96,7 @@ public final class WatchClient implements AutoCloseable {
         stream.close();
     }
 
-    /**
-     * How long a watch tries to start.
-     *
-     * @hidden
-     */
-    @Internal
+    /** How long a watch tries to start. */
     public enum WatchStartPolicy {
         /** Fails after one call timeout. */
         ONE_CALL,

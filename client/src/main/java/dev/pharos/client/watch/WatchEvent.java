@@ -24,10 +24,8 @@ public record WatchEvent(Type type, KeyValue keyValue, Optional<KeyValue> previo
     static WatchEvent of(Event event, Namespace namespace) {
         return new WatchEvent(
                 event.getType() == Event.EventType.PUT ? Type.PUT : Type.DELETE,
-                namespace.removePrefix(KeyValue.of(event.getKv())),
-                event.hasPrevKv()
-                        ? Optional.of(namespace.removePrefix(KeyValue.of(event.getPrevKv())))
-                        : Optional.empty());
+                namespace.removePrefix(event.getKv()),
+                event.hasPrevKv() ? Optional.of(namespace.removePrefix(event.getPrevKv())) : Optional.empty());
     }
 
     /** Converts keys to put events, sorted by revision. */

@@ -2,7 +2,6 @@ package dev.pharos.client.watch;
 
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.wire.Internal;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -46,22 +45,16 @@ public final class Watcher implements AutoCloseable {
      * Returns when a member last confirmed by itself that the listener has all events, by {@link System#nanoTime}.
      * Pharos confirms every few seconds, and etcd never does. After an overdue confirmation, later confirmations count
      * only once {@link #syncAsync} has succeeded.
-     *
-     * @hidden
      */
-    @Internal
-    public OptionalLong confirmedAt() {
+    OptionalLong confirmedAt() {
         return session.confirmedAt();
     }
 
     /**
      * Runs an action, which must not block, once a member has created the watch. That may be later than {@link #ready}.
      * Only from then on does {@link WatchListener#onResumed} report reconnects.
-     *
-     * @hidden
      */
-    @Internal
-    public void whenCreated(Runnable action) {
+    void whenCreated(Runnable action) {
         session.whenCreated(action);
     }
 

@@ -14,7 +14,6 @@ import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.InstanceOverride;
 import dev.pharos.formats.registry.ServiceSettings;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,8 +34,6 @@ public final class DiscoveryAdmin {
     private final Leases leases;
     private final DiscoveryKeys keys;
 
-    /** @hidden */
-    @Internal
     public DiscoveryAdmin(Kv kv, Leases leases, DiscoveryKeys keys) {
         this.kv = kv;
         this.leases = leases;

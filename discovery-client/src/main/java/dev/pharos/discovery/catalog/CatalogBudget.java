@@ -7,7 +7,7 @@ import com.google.common.math.LongMath;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.internal.InstanceCodec;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
-import dev.pharos.recipes.cache.PrefixCache;
+import dev.pharos.recipes.cache.InternalCaches;
 import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
@@ -159,7 +159,7 @@ public final class CatalogBudget {
     }
 
     /** The memory usage of the services of one catalog. */
-    final class Ledger implements PrefixCache.Admission {
+    final class Ledger implements InternalCaches.Admission {
         private final InstanceCodec codec;
         private final Map<Group, GroupUsage> groups = new HashMap<>();
         private final Set<String> truncated = new HashSet<>();

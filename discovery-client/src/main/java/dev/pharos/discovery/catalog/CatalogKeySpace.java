@@ -11,6 +11,7 @@ import dev.pharos.formats.registry.MalformedValueException;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.formats.registry.SiteKeys;
+import dev.pharos.recipes.cache.InternalCaches;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
 import dev.pharos.wire.internal.FairBudget.Account;
@@ -70,7 +71,7 @@ final class CatalogKeySpace {
     }
 
     PrefixCache openCache(Client client) {
-        return PrefixCache.openBounded(client, prefix, useFile(""), ledger);
+        return InternalCaches.openBounded(client, prefix, useFile(""), ledger);
     }
 
     Account openForLost(String service) {

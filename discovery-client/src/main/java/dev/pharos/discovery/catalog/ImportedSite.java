@@ -2,9 +2,11 @@ package dev.pharos.discovery.catalog;
 
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.catalog.ServiceCatalog.SiteOverlay;
+import dev.pharos.discovery.model.InternalSnapshots;
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.formats.registry.FailoverPolicy;
-import dev.pharos.formats.registry.FailoverPolicy.Site;
+import dev.pharos.formats.internal.SiteDivision;
+import dev.pharos.formats.internal.SiteDivision.Site;
+import dev.pharos.formats.registry.InternalRegistryKeys;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.formats.registry.SiteShare;
@@ -33,8 +35,8 @@ final class ImportedSite implements SiteOverlay {
             return ServiceSnapshot.EMPTY;
         }
         List<Site> alone = List.of(SiteFailover.siteOf(site.site(), link, stored));
-        return stored.withSites(
-                FailoverPolicy.divide(alone, Site::preferredCapacity).shares(), stored, List.of());
+        return InternalSnapshots.withSites(
+                stored, SiteDivision.divide(alone, Site::preferredCapacity).shares(), stored, List.of());
     }
 
     @Override
@@ -44,7 +46,8 @@ final class ImportedSite implements SiteOverlay {
 
     static Optional<SiteLink> linkOf(PrefixCache links, SiteKeys site, String registryPrefix) {
         PrefixSnapshot keys = links.snapshot();
-        return SiteLink.read(site, registryPrefix, key -> keys.get(key).map(KeyValue::value));
+        return InternalRegistryKeys.readLink(
+                site, registryPrefix, key -> keys.get(key).map(KeyValue::value));
     }
 
     @Override

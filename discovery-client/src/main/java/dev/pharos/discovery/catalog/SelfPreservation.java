@@ -1,6 +1,7 @@
 package dev.pharos.discovery.catalog;
 
 import com.google.common.collect.Maps;
+import dev.pharos.discovery.model.InternalSnapshots;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.FailoverPolicy;
@@ -136,7 +137,7 @@ final class SelfPreservation {
 
     void setTruncated(boolean isTruncated) {
         if (isTruncated != snapshot.isTruncated()) {
-            snapshot = snapshot.withTruncated(isTruncated);
+            snapshot = InternalSnapshots.withTruncated(snapshot, isTruncated);
         }
     }
 

@@ -5,6 +5,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
@@ -166,7 +167,7 @@ public final class ServiceCatalog implements AutoCloseable {
         this.keySpace = keySpace;
         this.options = options;
         this.cache = keySpace.openCache(client);
-        this.callbacks = client.dispatcher().serialExecutor();
+        this.callbacks = InternalClients.dispatcher(client).serialExecutor();
         this.isCacheOutdated = cache.age().compareTo(options.holdTime()) > 0;
         synchronized (this) {
             this.sites = overlay.apply(this);
@@ -288,12 +289,7 @@ public final class ServiceCatalog implements AutoCloseable {
         }
     }
 
-    /**
-     * Opens a catalog of instances in another format. Doesn't block; see {@link #ready}.
-     *
-     * @hidden
-     */
-    @Internal
+    /** Opens a catalog of instances in another format. Doesn't block; see {@link #ready}. */
     public static ServiceCatalog open(
             Client client, InstanceCodec instanceCodec, String prefix, SelfPreservationOptions options) {
         CatalogBudget budget = CatalogBudget.perService(CatalogBudget.DEFAULT_SERVICE_BYTES);

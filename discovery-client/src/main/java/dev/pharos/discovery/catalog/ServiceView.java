@@ -5,6 +5,7 @@ import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.discovery.loadbalancer.InternalLoadBalancers;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
 import dev.pharos.discovery.loadbalancer.PickedInstance;
@@ -18,7 +19,6 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.recipes.internal.retry.Timeouts;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,10 +63,8 @@ public final class ServiceView implements AutoCloseable {
      * @param label names it in metrics
      * @param catalog of this service alone; closed with this view
      * @param acks this consumer's acknowledgements of draining instances; closed with this view
-     * @hidden
      */
-    @Internal
-    public ServiceView(
+    ServiceView(
             String name,
             String label,
             ServiceCatalog catalog,
@@ -300,17 +298,12 @@ public final class ServiceView implements AutoCloseable {
      * its calls.
      */
     public ServiceLoadBalancer balancer(LoadBalancerOptions options) {
-        return new ServiceLoadBalancer(this::snapshot, options, balancerListener());
+        return InternalLoadBalancers.newServiceLoadBalancer(this::snapshot, options, balancerListener());
     }
 
-    /**
-     * Returns the listener for the load balancers of this service.
-     *
-     * @hidden
-     */
-    @Internal
-    public ServiceLoadBalancer.Listener balancerListener() {
-        return new ServiceLoadBalancer.Listener() {
+    /** Returns the listener for the load balancers of this service. */
+    InternalLoadBalancers.Listener balancerListener() {
+        return new InternalLoadBalancers.Listener() {
             @Override
             public void count(DiscoveryMeter meter) {
                 metrics.add(meter, label, 1);

@@ -1,10 +1,11 @@
 package dev.pharos.discovery.catalog;
 
 import dev.pharos.discovery.catalog.ServiceCatalog.SiteOverlay;
+import dev.pharos.discovery.model.InternalSnapshots;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.formats.internal.SiteDivision;
+import dev.pharos.formats.internal.SiteDivision.Site;
 import dev.pharos.formats.registry.FailoverPolicy;
-import dev.pharos.formats.registry.FailoverPolicy.Division;
-import dev.pharos.formats.registry.FailoverPolicy.Site;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the instances of other sites to the services that have failover enabled, with weights that give each site the
- * share of {@link FailoverPolicy#divide}. Every reader of a catalog therefore fails over in the same way, by following
+ * share of {@link SiteDivision#divide}. Every reader of a catalog therefore fails over in the same way, by following
  * the weights.
  *
  * <p>It watches nothing until a service has such a setting, and then only the sites that have a link.
@@ -80,14 +81,15 @@ final class SiteFailover implements SiteOverlay {
         if (now.values().stream().anyMatch(recovery -> recovery.regained() < recovery.capacity())) {
             catalog.evaluateLater(service);
         }
-        Division division = FailoverPolicy.divide(
+        SiteDivision division = SiteDivision.divide(
                 sites,
                 site -> now.containsKey(site.name()) ? now.get(site.name()).regained() : site.preferredCapacity());
-        return merge(local, sites, division).withSites(division.shares(), local, standbyOf(sites, division));
+        return InternalSnapshots.withSites(
+                merge(local, sites, division), division.shares(), local, standbyOf(sites, division));
     }
 
     /** A drained site, or one whose link is broken, comes last. */
-    private static Collection<ServiceInstance> standbyOf(List<Site> sites, Division division) {
+    private static Collection<ServiceInstance> standbyOf(List<Site> sites, SiteDivision division) {
         return IntStream.range(0, sites.size())
                 .filter(i -> division.shares().get(i).share() == 0
                         && division.shares().get(i).available() > 0)
@@ -152,7 +154,7 @@ final class SiteFailover implements SiteOverlay {
     }
 
     /** Sites without a share are left out, except that local instances stay listed, with the weight 0. */
-    private static ServiceSnapshot merge(ServiceSnapshot local, List<Site> sites, Division division) {
+    private static ServiceSnapshot merge(ServiceSnapshot local, List<Site> sites, SiteDivision division) {
         double[] factors = weightFactors(sites, division);
         ServiceSnapshot merged = local;
         for (int i = 0; i < factors.length; i++) {
@@ -176,7 +178,7 @@ final class SiteFailover implements SiteOverlay {
     }
 
     /** Returns by how much the weights of each site are multiplied: by 1 if it gets all calls. */
-    private static double[] weightFactors(List<Site> sites, Division division) {
+    private static double[] weightFactors(List<Site> sites, SiteDivision division) {
         double[] factors =
                 division.shares().stream().mapToDouble(SiteShare::share).toArray();
         if (Arrays.stream(factors).filter(share -> share > 0).count() < 2) {

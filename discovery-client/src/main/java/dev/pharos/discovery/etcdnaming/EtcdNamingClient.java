@@ -5,6 +5,7 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.pharos.client.Client;
+import dev.pharos.discovery.catalog.InternalServiceViews;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.catalog.ServiceLocator;
@@ -17,7 +18,6 @@ import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.ServiceInstance;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,12 +55,7 @@ public final class EtcdNamingClient implements ServiceLocator, AutoCloseable {
     private final DiscoveryMetrics metrics;
     private final Map<String, ServiceView> views = new ConcurrentHashMap<>();
 
-    /**
-     * Creates a client on top of an etcd client, which stays open when this one is closed.
-     *
-     * @hidden
-     */
-    @Internal
+    /** Creates a client on top of an etcd client, which stays open when this one is closed. */
     public EtcdNamingClient(
             Client client,
             SelfPreservationOptions selfPreservation,
@@ -85,7 +80,8 @@ public final class EtcdNamingClient implements ServiceLocator, AutoCloseable {
     private ServiceView open(String target) {
         EtcdNamingCodec codec = new EtcdNamingCodec(target);
         ServiceCatalog catalog = ServiceCatalog.open(client, codec, codec.prefix(), selfPreservation);
-        return new ServiceView(codec.service(), codec.service(), catalog, () -> {}, loadBalancer, metrics);
+        return InternalServiceViews.newServiceView(
+                codec.service(), codec.service(), catalog, () -> {}, loadBalancer, metrics);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.pharos.discovery.grpc;
 
 import dev.pharos.discovery.grpc.ServiceNameResolver.ResolvedService;
 import dev.pharos.discovery.loadbalancer.BalancedCall;
+import dev.pharos.discovery.loadbalancer.InternalLoadBalancers;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
 import dev.pharos.discovery.model.ServiceSnapshot;
@@ -62,7 +63,8 @@ final class PharosLoadBalancer extends LoadBalancer {
             return error;
         }
         if (balancer == null) {
-            balancer = new ServiceLoadBalancer(() -> instances.snapshot(), service.options(), service.listener());
+            balancer = InternalLoadBalancers.newServiceLoadBalancer(
+                    () -> instances.snapshot(), service.options(), service.listener());
         }
         isLeaving = service.isLeaving();
         resolutionError = Status.OK;
@@ -81,7 +83,8 @@ final class PharosLoadBalancer extends LoadBalancer {
         return Status.OK;
     }
 
-    private void updateConnections(Map<String, EquivalentAddressGroup> groups, ServiceLoadBalancer.Listener listener) {
+    private void updateConnections(
+            Map<String, EquivalentAddressGroup> groups, InternalLoadBalancers.Listener listener) {
         connections.entrySet().removeIf(entry -> {
             EquivalentAddressGroup group = groups.get(entry.getKey());
             boolean isObsolete = group == null || !entry.getValue().matches(group);

@@ -4,9 +4,10 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.model.Subscription;
+import dev.pharos.discovery.catalog.InternalServiceViews;
 import dev.pharos.discovery.catalog.ServiceView;
+import dev.pharos.discovery.loadbalancer.InternalLoadBalancers;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
-import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.ServiceInstance;
 import io.grpc.Attributes;
@@ -83,7 +84,7 @@ final class ServiceNameResolver extends NameResolver {
     record ResolvedService(
             ServiceSnapshot snapshot,
             LoadBalancerOptions options,
-            ServiceLoadBalancer.Listener listener,
+            InternalLoadBalancers.Listener listener,
             Predicate<String> isLeaving) {}
 
     ServiceNameResolver(ServiceView view, ServiceTarget target, Executor offloadExecutor) {
@@ -154,7 +155,10 @@ final class ServiceNameResolver extends NameResolver {
                     .set(
                             RESOLVED_SERVICE,
                             new ResolvedService(
-                                    snapshot, options, view.balancerListener(), id -> hasLeftSince(known, id)))
+                                    snapshot,
+                                    options,
+                                    InternalServiceViews.balancerListener(view),
+                                    id -> hasLeftSince(known, id)))
                     .build();
             current.onAddresses(hasAddresses ? groups : List.of(NO_INSTANCE), attributes);
         }

@@ -5,6 +5,7 @@ import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.util.Objects.requireNonNull;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.LeaderRequirement;
@@ -18,7 +19,9 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.formats.internal.ConsumerAck;
 import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.InternalRegistryKeys;
 import dev.pharos.recipes.internal.telemetry.LocalProcess;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.PersistentKey;
 import dev.pharos.recipes.session.SessionListener;
 import dev.pharos.wire.error.EtcdError;
@@ -246,7 +249,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
                         .completeOnTimeout(null, TAKE_OVER_MILLIS, TimeUnit.MILLISECONDS),
                 (done, failure) -> {
                     // A key completes its future under its monitor.
-                    client.dispatcher().serialExecutor().execute(() -> end(previous, previousKeys));
+                    InternalClients.dispatcher(client).serialExecutor().execute(() -> end(previous, previousKeys));
                 });
     }
 
@@ -274,12 +277,12 @@ public final class ConsumerAckReporter implements AutoCloseable {
         } else {
             keys.put(
                     prefix,
-                    PersistentKey.start(
+                    InternalSessions.startKey(
                             requireNonNull(use).session(),
                             Bytes.fromUtf8(prefix + UUID.randomUUID()),
                             Bytes.fromUtf8(ack.encode()),
                             false,
-                            DiscoveryKeys.fencePrefix(prefix)));
+                            InternalRegistryKeys.fencePrefix(prefix)));
         }
     }
 
@@ -331,8 +334,9 @@ public final class ConsumerAckReporter implements AutoCloseable {
 
         private Position.Builder positionOf(String prefix) {
             Position.Builder position = Position.newBuilder()
-                    .setPrefix(
-                            client.namespace().addPrefix(Bytes.fromUtf8(prefix)).toByteString());
+                    .setPrefix(InternalClients.namespace(client)
+                            .addPrefix(Bytes.fromUtf8(prefix))
+                            .toByteString());
             ConsumerAck ack = acks.get(prefix);
             return ack == null
                     ? position.setLeft(true)

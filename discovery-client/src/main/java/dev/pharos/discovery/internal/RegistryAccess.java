@@ -1,6 +1,7 @@
 package dev.pharos.discovery.internal;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.kv.Compare;
@@ -77,7 +78,9 @@ public final class RegistryAccess {
             return CompletableFuture.completedFuture(true);
         }
         IsWatchedRequest request = IsWatchedRequest.newBuilder()
-                .setKey(client.namespace().addPrefix(Bytes.fromUtf8(key)).toByteString())
+                .setKey(InternalClients.namespace(client)
+                        .addPrefix(Bytes.fromUtf8(key))
+                        .toByteString())
                 .build();
         return channel.call(RpcRequest.of(ConsumersGrpc.getIsWatchedMethod(), request, timeout))
                 .handle((response, failure) -> failure != null || response.getWatched());

@@ -6,6 +6,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.Session;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ public final class SharedSessions {
                 .findFirst()
                 .orElse(null);
         if (shared == null) {
-            shared = new Shared(Session.openResuming(client, ttl));
+            shared = new Shared(InternalSessions.openResuming(client, ttl));
             open.add(shared);
         }
         shared.keys.add(key);

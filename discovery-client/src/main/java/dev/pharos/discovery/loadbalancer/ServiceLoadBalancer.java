@@ -2,11 +2,11 @@ package dev.pharos.discovery.loadbalancer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.discovery.loadbalancer.EndpointHistory.Sample;
+import dev.pharos.discovery.loadbalancer.InternalLoadBalancers.Listener;
 import dev.pharos.discovery.loadbalancer.OutlierDetector.Outcome;
 import dev.pharos.discovery.metrics.DiscoveryMeter;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.ServiceInstance;
-import dev.pharos.wire.Internal;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -46,19 +46,6 @@ public final class ServiceLoadBalancer {
 
     private volatile Pools pools = new Pools(ServiceSnapshot.EMPTY, List.of(), 0);
 
-    /**
-     * Receives the events of a load balancer. Its methods must not block.
-     *
-     * @hidden
-     */
-    @Internal
-    public interface Listener {
-        void count(DiscoveryMeter meter);
-
-        /** Called when a call could not connect to an instance. */
-        default void onUnreachable(ServiceInstance instance) {}
-    }
-
     /** An instance that has restarted under the same ID starts without a record. */
     private record RegistrationKey(String id, String host, Map<String, Integer> ports, Instant registeredAt) {
         static RegistrationKey of(ServiceInstance instance) {
@@ -76,13 +63,8 @@ public final class ServiceLoadBalancer {
         this(source, options, meter -> {});
     }
 
-    /**
-     * Creates a load balancer that reports its events.
-     *
-     * @hidden
-     */
-    @Internal
-    public ServiceLoadBalancer(Supplier<ServiceSnapshot> source, LoadBalancerOptions options, Listener listener) {
+    /** Creates a load balancer that reports its events. */
+    ServiceLoadBalancer(Supplier<ServiceSnapshot> source, LoadBalancerOptions options, Listener listener) {
         this(source, options, listener, BalancerEnvironment.system());
     }
 

@@ -1,12 +1,13 @@
 package dev.pharos.discovery.model;
 
+import dev.pharos.client.model.PharosException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown if no instance of a service can be called, or an instance can't be registered. The message says why, and what
  * to do about it.
  */
-public final class DiscoveryException extends RuntimeException {
+public final class DiscoveryException extends PharosException {
     private static final long serialVersionUID = 1;
 
     private final Reason reason;

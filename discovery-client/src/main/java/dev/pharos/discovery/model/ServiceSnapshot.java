@@ -5,7 +5,6 @@ import dev.pharos.formats.registry.Presence;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.formats.registry.SiteShare;
-import dev.pharos.wire.Internal;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -91,25 +90,14 @@ public final class ServiceSnapshot {
                 isTruncated);
     }
 
-    /**
-     * Returns this snapshot as the result of dividing the calls among sites.
-     *
-     * @hidden
-     */
-    @Internal
-    public ServiceSnapshot withSites(
-            List<SiteShare> shares, ServiceSnapshot stored, Collection<ServiceInstance> standby) {
+    /** Returns this snapshot as the result of dividing the calls among sites. */
+    ServiceSnapshot withSites(List<SiteShare> shares, ServiceSnapshot stored, Collection<ServiceInstance> standby) {
         return new ServiceSnapshot(
                 revision, byId, preserved, draining, settings, new Sites(shares, stored, standby), isTruncated);
     }
 
-    /**
-     * Returns this snapshot with another result of {@link #isTruncated}.
-     *
-     * @hidden
-     */
-    @Internal
-    public ServiceSnapshot withTruncated(boolean lacksRecords) {
+    /** Returns this snapshot with another result of {@link #isTruncated}. */
+    ServiceSnapshot withTruncated(boolean lacksRecords) {
         return new ServiceSnapshot(revision, byId, preserved, draining, settings, sites, lacksRecords);
     }
 
@@ -129,13 +117,8 @@ public final class ServiceSnapshot {
         return sites == null ? List.of() : sites.shares();
     }
 
-    /**
-     * Returns the instances of the other site that gets the calls next, if the current sites fail.
-     *
-     * @hidden
-     */
-    @Internal
-    public Collection<ServiceInstance> standby() {
+    /** Returns the instances of the other site that gets the calls next, if the current sites fail. */
+    Collection<ServiceInstance> standby() {
         return sites == null ? List.of() : sites.standby();
     }
 

@@ -6,6 +6,7 @@ import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.watch.SelectiveListener;
 import dev.pharos.client.kv.Compare;
@@ -41,14 +42,15 @@ import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.FailoverPolicy;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.InternalRegistryKeys;
 import dev.pharos.formats.registry.Presence;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.recipes.internal.retry.Timeouts;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.PersistentKey;
 import dev.pharos.recipes.session.PersistentKeyState;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionListener;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
@@ -160,7 +162,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         this.options = request.options();
         this.ackPrefix = keys.consumerAckPrefix(instance.service());
         this.settingsKey = keys.settingsKey(instance.service());
-        this.callbacks = client.dispatcher().serialExecutor();
+        this.callbacks = InternalClients.dispatcher(client).serialExecutor();
 
         this.keyName = keys.key(instance.service(), KeyType.INSTANCE, instance.id());
         this.sessionUse = sessions.use(request.options().ttl(), keyName);
@@ -174,15 +176,15 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         }
         Bytes keyBytes = Bytes.fromUtf8(keyName);
         Bytes value = published.encode();
-        this.key = PersistentKey.start(
+        this.key = InternalSessions.startKey(
                 session,
                 keyBytes,
                 value,
                 request.takesOver(),
-                DiscoveryKeys.fencePrefix(keys.typePrefix(instance.service(), KeyType.INSTANCE)));
+                InternalRegistryKeys.fencePrefix(keys.typePrefix(instance.service(), KeyType.INSTANCE)));
         this.metrics = RegistrationMetrics.start(metrics, instance.service());
         key.addListener(this::onKeyChange);
-        key.onRejectionChange(this::notifyListeners);
+        InternalSessions.onRejectionChange(key, this::notifyListeners);
         this.sessionSubscription = session.addListener(new LeaseListener());
         this.monitor = isChecked
                 ? Optional.of(HealthMonitor.start(
@@ -198,10 +200,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
      * completes when consumers see the instance.
      *
      * @param metrics receives each change of the state
-     * @hidden
      */
-    @Internal
-    public static Registration start(
+    static Registration start(
             Client client,
             SharedSessions sessions,
             DiscoveryKeys keys,
@@ -214,7 +214,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                 .orElse(request);
         Registration registration = new Registration(client, sessions, keys, complete, address, metrics);
         if (complete.isPortWanted()) {
-            detector.detectUntil(request, client.dispatcher().serialExecutor(), registration::onDetected);
+            detector.detectUntil(
+                    request, InternalClients.dispatcher(client).serialExecutor(), registration::onDetected);
         }
         return registration;
     }
@@ -492,7 +493,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             monitor.ifPresent(HealthMonitor::close);
             notifyListeners();
             // Consumers may preserve an instance after its lease has expired, so any earlier write counts.
-            if (key.mayHaveBeenWritten()) {
+            if (InternalSessions.mayHaveBeenWritten(key)) {
                 drain(mode);
             }
             sessionSubscription.close();
@@ -508,7 +509,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             return false;
         }
         // The id may belong to a successor by now.
-        key.cancelTakeOver();
+        InternalSessions.cancelTakeOver(key);
         published.startDraining();
         write();
         closed = true;
@@ -516,13 +517,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         return true;
     }
 
-    /**
-     * Completes when the first call of {@code close} has returned.
-     *
-     * @hidden
-     */
-    @Internal
-    public CompletableFuture<Void> whenClosed() {
+    /** Completes when the first call of {@code close} has returned. */
+    CompletableFuture<Void> whenClosed() {
         return deregistered.copy();
     }
 
@@ -736,7 +732,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
 
         @Override
         public void onLoaded(KeyValue pair) {
-            if (!DiscoveryKeys.isFenceKey(pair.key()) && !isOverflowing) {
+            if (!InternalRegistryKeys.isFenceKey(pair.key()) && !isOverflowing) {
                 acknowledged.put(
                         hashOf(pair.key()),
                         ConsumerAck.parse(pair.value().toUtf8()).revision());

@@ -16,6 +16,7 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.InternalDiscovery;
 import dev.pharos.discovery.SecuredRegistry;
 import dev.pharos.discovery.SnapshotWaiter;
 import dev.pharos.discovery.catalog.ServiceView;
@@ -273,13 +274,13 @@ final class CrashDetectionTest {
         Client client = registry.connect();
         Registration only = resources.push(DiscoveryClient.of(client)).register(request("only", port.getLocalPort()));
         Optional<Path> cache = Optional.of(folder.resolve("cache"));
-        try (DiscoveryClient consumer = DiscoveryClient.of(client, DiscoveryOptions.defaults(), cache)) {
+        try (DiscoveryClient consumer = InternalDiscovery.newClient(client, DiscoveryOptions.defaults(), cache)) {
             SnapshotWaiter.awaitAvailable(consumer.service("orders"), Set.of("only"));
         }
         assertThat(cache.get().resolve("orders.services")).isNotEmptyFile();
         only.close();
 
-        try (DiscoveryClient restarted = DiscoveryClient.of(client, DiscoveryOptions.defaults(), cache)) {
+        try (DiscoveryClient restarted = InternalDiscovery.newClient(client, DiscoveryOptions.defaults(), cache)) {
             assertThat(restarted.service("orders").ready().join().instances()).isEmpty();
         }
     }

@@ -1,5 +1,6 @@
 package dev.pharos.haproxy.registry;
 
+import dev.pharos.discovery.model.InternalSnapshots;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.SiteShare;
@@ -22,7 +23,7 @@ public final class StandbyInstances {
 
     static ServiceSnapshot addTo(ServiceSnapshot service) {
         ServiceSnapshot all = service;
-        for (ServiceInstance instance : service.standby().stream()
+        for (ServiceInstance instance : InternalSnapshots.standby(service).stream()
                 .filter(ServiceInstance::isAvailable)
                 .limit(MAX_COUNT)
                 .toList()) {

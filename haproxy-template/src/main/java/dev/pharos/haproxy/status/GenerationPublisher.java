@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Txn;
@@ -15,6 +16,7 @@ import dev.pharos.haproxy.files.GenerationStore.Generation;
 import dev.pharos.haproxy.files.StateDirectory;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.recipes.cache.PrefixCache;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.PersistentKey;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.wire.value.Bytes;
@@ -133,7 +135,9 @@ public final class GenerationPublisher implements AutoCloseable {
         publishStatus(report);
         // Closing waits for the registry, which must not delay the proxy.
         dropped.forEach(old -> old.key()
-                .ifPresent(key -> session.client().dispatcher().serialExecutor().execute(key::close)));
+                .ifPresent(key -> InternalClients.dispatcher(session.client())
+                        .serialExecutor()
+                        .execute(key::close)));
     }
 
     /** Returns why the registry rejects what this publishes. Thread-safe. */
@@ -184,7 +188,7 @@ public final class GenerationPublisher implements AutoCloseable {
         if (key == null) {
             PersistentKey first = PersistentKey.start(session, prefix + "status", current);
             statusKey = first;
-            first.onRejectionChange(onChange);
+            InternalSessions.onRejectionChange(first, onChange);
         } else if (!current.equals(status)) {
             key.update(current);
         }

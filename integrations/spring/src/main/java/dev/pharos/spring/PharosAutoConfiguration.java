@@ -3,6 +3,7 @@ package dev.pharos.spring;
 import dev.pharos.app.Pharos;
 import dev.pharos.app.PharosOptions;
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.metrics.MicrometerClientMetrics;
 import dev.pharos.discovery.DiscoveryClient;
@@ -14,6 +15,7 @@ import dev.pharos.recipes.internal.contention.SessionPositions;
 import dev.pharos.recipes.internal.telemetry.Telemetry;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.spring.coordination.GuardedMethodPostProcessor;
+import dev.pharos.spring.coordination.InternalLeaderships;
 import dev.pharos.spring.coordination.Leaderships;
 import dev.pharos.spring.coordination.NamedLocks;
 import dev.pharos.spring.integration.PharosLockRegistry;
@@ -115,7 +117,7 @@ public final class PharosAutoConfiguration {
             ObjectProvider<ObservationRegistry> observations) {
         // Spring's own hook first finishes the requests and jobs, which may still need their locks.
         SessionPositions.disableShutdownHook(client);
-        client.attachments()
+        InternalClients.attachments(client)
                 .get(
                         Telemetry.Tracer.class,
                         () -> new ObservingTracer(
@@ -163,7 +165,7 @@ public final class PharosAutoConfiguration {
                 context.getBeansOfType(ScheduledTaskHolder.class, false, false)
                         .values()
                         .forEach(holder -> holder.getScheduledTasks().forEach(task -> task.cancel(false)));
-                leaderships.beginStop();
+                InternalLeaderships.beginStop(leaderships);
                 // A parent context goes on using its own bean.
                 context.getBeansOfType(Pharos.class, false, false).values().forEach(Pharos::drainRecipes);
             }

@@ -11,6 +11,7 @@ import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.InternalDiscovery;
 import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.registration.Registration;
@@ -145,7 +146,7 @@ class DiscoveryTest extends ApplicationFixture {
     }
 
     private List<ServiceInstance> orders() {
-        try (ServiceCatalog current = discovery.catalog()) {
+        try (ServiceCatalog current = InternalDiscovery.catalog(discovery)) {
             current.ready().join();
             return List.copyOf(current.snapshot("orders").instances());
         }

@@ -3,6 +3,7 @@ package dev.pharos.recipes.atomic;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallOutcomeUnknownException;
@@ -420,7 +421,7 @@ public final class DistributedAtomicValue<T> {
 
         private CompletableFuture<Void> add(long addend, ReadValue known) {
             if (attempts == FairTurn.ATTEMPTS_WITHOUT_TURN
-                    || !key.client().supportsExtensions()
+                    || !InternalClients.recipeRpc(key.client()).supportsExtensions()
                     || !OptimisticKey.canAddTo(known)) {
                 return start();
             }

@@ -2,7 +2,7 @@ package dev.pharos.recipes.barrier;
 
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
-import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.recipes.session.InternalSessions;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -51,7 +51,7 @@ final class AsyncStepRunner<R> {
                     }
                 })
                 .exceptionally(failure -> {
-                    result.completeExceptionally(SessionLostException.causeOf(failure));
+                    result.completeExceptionally(InternalSessions.causeOf(failure));
                     return null;
                 });
     }

@@ -1,11 +1,13 @@
 package dev.pharos.recipes.barrier;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
+import dev.pharos.client.kv.InternalKv;
 import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
@@ -15,7 +17,7 @@ import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.internal.retry.WriteFence;
-import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.recipes.session.InternalSessions;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -32,7 +34,7 @@ record BarrierParticipant(BarrierGroup group, KeepAliveLease lease, String name)
 
     /** Writes the key, unless a group is inside. When the future has succeeded, no late request can write the key. */
     CompletableFuture<BarrierView> join() {
-        WriteFence fence = group.session().newFence(group.key() + "/fence/");
+        WriteFence fence = InternalSessions.newFence(group.session(), group.key() + "/fence/");
         Txn join = Txn.when(Compare.absent(group.readyKey()), Compare.absent(key()))
                 .then(Put.of(key(), "").withLease(lease.id()))
                 .then(view())
@@ -54,20 +56,22 @@ record BarrierParticipant(BarrierGroup group, KeepAliveLease lease, String name)
 
     /** Commits an idempotent transaction, and retries until there is a response. */
     CompletableFuture<TxnResult> commitWithRetries(Txn txn) {
-        return retry(() -> group.session().client().kv().async().send(txn));
+        return retry(() -> InternalKv.send(group.session().client().kv().async(), txn));
     }
 
     private CompletableFuture<TxnResult> retry(Supplier<CompletableFuture<TxnResult>> request) {
         Client client = group.session().client();
         CompletableFuture<RetryResult<TxnResult>> response = RetryingCall.start(
-                client, () -> true, () -> explainFailure(client.dispatcher().dispatch(request.get())));
+                client,
+                () -> true,
+                () -> explainFailure(InternalClients.dispatcher(client).dispatch(request.get())));
         return Futures.propagateCancellation(response, response.thenApply(RetryResult::value));
     }
 
     /** A failure after the end of the lease is reported as its loss. */
     private CompletableFuture<TxnResult> explainFailure(CompletableFuture<TxnResult> response) {
         return response.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                lease.remaining().isZero() ? group.leaseLostException() : SessionLostException.causeOf(failure)));
+                lease.remaining().isZero() ? group.leaseLostException() : InternalSessions.causeOf(failure)));
     }
 
     /**

@@ -13,6 +13,7 @@ import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.internal.retry.Timeouts;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.DurationText;
@@ -110,7 +111,7 @@ public final class DistributedDoubleBarrier {
     private SessionLostException noLeaseException(Duration timeout) {
         String context = "the barrier " + group.key() + " was not entered within " + DurationText.of(timeout);
         Timeouts.requireReachable(group.session().client(), Bytes.fromUtf8(group.readyKey()), context);
-        return group.session().noLeaseException().withContext(context);
+        return InternalSessions.withContext(InternalSessions.noLeaseException(group.session()), context);
     }
 
     /** Asynchronous variant of {@link #enter}. Cancelling the future leaves the barrier. */

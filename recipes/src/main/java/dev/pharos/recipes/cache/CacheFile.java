@@ -3,6 +3,7 @@ package dev.pharos.recipes.cache;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.value.Bytes;
@@ -50,7 +51,7 @@ final class CacheFile {
 
     CacheFile(Path file, Client client) {
         this.file = file;
-        this.executor = client.dispatcher().serialExecutor();
+        this.executor = InternalClients.dispatcher(client).serialExecutor();
     }
 
     /** A snapshot, and the time at which it was known to be current. */

@@ -6,11 +6,13 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.watch.SelectiveListener;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.client.watch.InternalWatchers;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.client.watch.WatchEvent;
@@ -18,7 +20,7 @@ import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.cache.CacheFile.SavedSnapshot;
-import dev.pharos.wire.Internal;
+import dev.pharos.recipes.cache.InternalCaches.Admission;
 import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.ExponentialBackoff;
 import dev.pharos.wire.value.Bytes;
@@ -125,46 +127,13 @@ public final class PrefixCache implements AutoCloseable {
     @GuardedBy("this")
     private @Nullable Feed feed;
 
-    /**
-     * Decides which keys a bounded cache has room for. The cache calls it under its own monitor.
-     *
-     * @hidden
-     */
-    @Internal
-    public interface Admission {
-        /** Sets the listener for evictions that make room for another cache's keys. The listener must not block. */
-        void onEviction(Runnable listener);
-
-        /** Forgets all keys, because the cache reads them again or is closed. */
-        void clear();
-
-        /** The cache has read all keys since the last call of {@link #clear}. */
-        void onLoaded();
-
-        /** Admits a pair, replacing the earlier pair of its key, if there is room. This may evict other keys. */
-        void add(KeyValue pair);
-
-        void remove(Bytes key);
-
-        boolean has(Bytes key);
-
-        /** Returns the keys that were evicted since the last call. */
-        List<Bytes> takeEvicted();
-
-        /** Returns whether any pair was left out since the last call of {@link #clear}. */
-        boolean isTruncated();
-
-        /** Returns the memory limit for one revision's events. If a revision exceeds it, the cache reloads. */
-        long maxRevisionBytes();
-    }
-
     private PrefixCache(Client client, String prefix, Optional<CacheFile> file, @Nullable Admission admission) {
         this.admission = admission;
         Optional<SavedSnapshot> saved = file.flatMap(CacheFile::load);
         this.client = client;
         this.prefix = prefix;
         this.file = file;
-        this.callbacks = client.dispatcher().serialExecutor();
+        this.callbacks = InternalClients.dispatcher(client).serialExecutor();
         this.fileSnapshot =
                 saved.map(SavedSnapshot::snapshot).map(this::admitted).orElse(PrefixSnapshot.EMPTY);
         this.snapshot = fileSnapshot;
@@ -375,11 +344,8 @@ public final class PrefixCache implements AutoCloseable {
     /**
      * Opens a cache that holds only the keys that fit its memory limit. While keys are omitted, the cache reloads the
      * prefix periodically.
-     *
-     * @hidden
      */
-    @Internal
-    public static PrefixCache openBounded(Client client, String prefix, Optional<Path> file, Admission admission) {
+    static PrefixCache openBounded(Client client, String prefix, Optional<Path> file, Admission admission) {
         return new PrefixCache(client, prefix, file.map(path -> new CacheFile(path, client)), admission);
     }
 
@@ -431,8 +397,8 @@ public final class PrefixCache implements AutoCloseable {
      * cache contains a particular write, call {@link #sync}.
      */
     public Duration age() {
-        return Duration.ofNanos(
-                System.nanoTime() - Math.max(currentAt, watcher.confirmedAt().orElse(currentAt)));
+        return Duration.ofNanos(System.nanoTime()
+                - Math.max(currentAt, InternalWatchers.confirmedAt(watcher).orElse(currentAt)));
     }
 
     /**
@@ -522,7 +488,8 @@ public final class PrefixCache implements AutoCloseable {
     /** A watch on etcd doesn't report that nothing has changed, so the cache has to poll. */
     private void check() {
         long requestedAt = System.nanoTime();
-        if (requestedAt - watcher.confirmedAt().orElse(openedAt) < CallHeaders.MAX_CONFIRMATION_GAP.toNanos()) {
+        if (requestedAt - InternalWatchers.confirmedAt(watcher).orElse(openedAt)
+                < CallHeaders.MAX_CONFIRMATION_GAP.toNanos()) {
             checkAfter(0);
             return;
         }

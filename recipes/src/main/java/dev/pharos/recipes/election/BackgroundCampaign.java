@@ -3,6 +3,7 @@ package dev.pharos.recipes.election;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Futures;
@@ -68,7 +69,7 @@ final class BackgroundCampaign {
         this.id = id;
         this.work = work;
         this.again = again;
-        this.task = election.session().client().background().newTask(() -> "the campaign in " + this);
+        this.task = InternalClients.background(election.session().client()).newTask(() -> "the campaign in " + this);
         whenDone(end, (done, failure) -> task.close());
     }
 
@@ -160,7 +161,7 @@ final class BackgroundCampaign {
     }
 
     CallbackDispatcher dispatcher() {
-        return election.session().client().dispatcher();
+        return InternalClients.dispatcher(election.session().client());
     }
 
     CompletableFuture<Void> whenEnded() {

@@ -3,6 +3,7 @@ package dev.pharos.recipes.election;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.metrics.RecipeMeter;
 import dev.pharos.client.model.CallFailedException;
@@ -20,6 +21,7 @@ import dev.pharos.recipes.internal.contention.WaitLimit;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.internal.telemetry.Telemetry;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.CompletionCause;
@@ -106,7 +108,7 @@ public final class Election {
         } catch (CallFailedException failure) {
             throw failure.withContext(notElectedWithin(time));
         } catch (SessionLostException lost) {
-            throw lost.withContext(notElectedWithin(time));
+            throw InternalSessions.withContext(lost, notElectedWithin(time));
         }
     }
 
@@ -120,7 +122,7 @@ public final class Election {
     void requireReachable(Duration time) {
         Optional<SessionLostException> noLease = session.requestFailure();
         if (noLease.isPresent()) {
-            throw noLease.get().withContext(notElectedWithin(time));
+            throw InternalSessions.withContext(noLease.get(), notElectedWithin(time));
         }
         Timeouts.requireReachable(session.client(), queue.prefix(), notElectedWithin(time));
     }
@@ -168,7 +170,7 @@ public final class Election {
             } else if (CompletionCause.of(failure) instanceof SessionLostException
                     && !session.isEnded()
                     && !limit.isReached()) {
-                Executor executor = session.client().dispatcher().serialExecutor();
+                Executor executor = InternalClients.dispatcher(session.client()).serialExecutor();
                 detach(backoff.next().thenRunAsync(() -> enterQueue(value, limit, backoff, elected), executor));
             } else {
                 elected.completeExceptionally(CompletionCause.of(failure));

@@ -10,6 +10,7 @@ import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.contention.SessionPositions;
 import dev.pharos.recipes.internal.retry.Timeouts;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import java.time.Duration;
@@ -96,7 +97,7 @@ public final class LeaderLatch implements AutoCloseable {
         this.callbacks = campaign.dispatcher().serialExecutor();
         whenDone(campaign.whenEnded(), (end, lost) -> {
             if (lost != null) {
-                failWith(SessionLostException.causeOf(lost));
+                failWith(InternalSessions.causeOf(lost));
             }
         });
     }

@@ -3,6 +3,7 @@ package dev.pharos.recipes.election;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
@@ -17,7 +18,6 @@ import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.recipes.internal.telemetry.Telemetry;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +62,8 @@ public final class Leadership implements AutoCloseable {
 
     /** Completes on a callback thread when the leadership has ended, or the leader must stop. */
     CompletableFuture<?> whenEnded() {
-        return client.dispatcher().dispatch(CompletableFuture.anyOf(position.whenHoldEnded(), position.lost()));
+        return InternalClients.dispatcher(client)
+                .dispatch(CompletableFuture.anyOf(position.whenHoldEnded(), position.lost()));
     }
 
     /** Returns the term, which is greater than the terms of all earlier leaders. */
@@ -94,13 +95,8 @@ public final class Leadership implements AutoCloseable {
         return position.lost();
     }
 
-    /**
-     * Like {@link #isHeld}, but also true while a shutdown waits for the leader's work.
-     *
-     * @hidden
-     */
-    @Internal
-    public boolean isExclusive() {
+    /** Like {@link #isHeld}, but also true while a shutdown waits for the leader's work. */
+    boolean isExclusive() {
         return !position.isLost() && !position.whenHoldEnded().isDone();
     }
 
@@ -134,7 +130,7 @@ public final class Leadership implements AutoCloseable {
 
     /** Asynchronous variant of {@link #resign}. */
     public CompletableFuture<Void> resignAsync() {
-        return client.dispatcher().dispatch(position.release());
+        return InternalClients.dispatcher(client).dispatch(position.release());
     }
 
     /** Same as {@link #resign}. */

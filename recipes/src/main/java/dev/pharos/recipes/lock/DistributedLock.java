@@ -14,6 +14,7 @@ import dev.pharos.recipes.internal.contention.ReleasingFutures;
 import dev.pharos.recipes.internal.contention.SessionPositions;
 import dev.pharos.recipes.internal.contention.WaitLimit;
 import dev.pharos.recipes.internal.telemetry.Telemetry;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.DurationText;
@@ -227,7 +228,7 @@ public final class DistributedLock {
         } catch (CallFailedException failure) {
             throw failure.withContext(notAcquiredWithin(timeout));
         } catch (SessionLostException lost) {
-            throw lost.withContext(notAcquiredWithin(timeout));
+            throw InternalSessions.withContext(lost, notAcquiredWithin(timeout));
         }
     }
 
@@ -240,7 +241,7 @@ public final class DistributedLock {
         } catch (CallFailedException failure) {
             throw failure.withContext(description() + " was not acquired");
         } catch (SessionLostException lost) {
-            throw lost.withContext(description() + " was not acquired");
+            throw InternalSessions.withContext(lost, description() + " was not acquired");
         }
     }
 

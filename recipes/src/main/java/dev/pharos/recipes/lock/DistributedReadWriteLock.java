@@ -3,6 +3,7 @@ package dev.pharos.recipes.lock;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.QueuePosition;
@@ -71,9 +72,8 @@ public final class DistributedReadWriteLock {
             throw new IllegalArgumentException(write + " is not a handle of this write lock");
         }
         QueuePosition position = write.position();
-        CompletableFuture<LockHandle> reading = position.session()
-                .client()
-                .dispatcher()
+        CompletableFuture<LockHandle> reading = InternalClients.dispatcher(
+                        position.session().client())
                 .dispatch(write.startDowngrade()
                         .thenApply(deleted -> {
                             if (position.isLost() || position.whenHoldEnded().isDone()) {

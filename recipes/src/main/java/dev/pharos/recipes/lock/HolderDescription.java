@@ -2,6 +2,7 @@ package dev.pharos.recipes.lock;
 
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.internal.telemetry.LocalProcess;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.Session;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -52,7 +53,7 @@ final class HolderDescription {
                         + (others == 0 ? "" : ", with " + others + " more in the queue");
         if (first.lease() == 0) {
             return "the key " + first.key() + details + "; if the key is obsolete, delete it with: etcdctl del " + key;
-        } else if (own.hasLease(first.lease())) {
+        } else if (InternalSessions.hasLease(own, first.lease())) {
             return "another caller that uses the same session" + details;
         }
         String session = Long.toHexString(first.lease());

@@ -2,6 +2,7 @@ package dev.pharos.recipes.lock;
 
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Txn;
@@ -149,7 +150,7 @@ public final class LockHandle implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> dispatch(CompletableFuture<T> step) {
-        return position.session().client().dispatcher().dispatch(step);
+        return InternalClients.dispatcher(position.session().client()).dispatch(step);
     }
 
     private TxnResult unwrap(TxnResult result) {

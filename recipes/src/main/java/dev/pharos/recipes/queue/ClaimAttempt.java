@@ -1,6 +1,7 @@
 package dev.pharos.recipes.queue;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Delete;
@@ -86,7 +87,7 @@ final class ClaimAttempt {
                 .setWaitMillis((int) waitMillis);
         return fence.call(
                         lease.id(),
-                        revision -> context.client()
+                        revision -> InternalClients.recipeRpc(context.client())
                                 .claim(request.setFenceRevision(revision).build()))
                 .thenApply(response -> new ServerClaims(claimed(response), response.getAskAgain()));
     }

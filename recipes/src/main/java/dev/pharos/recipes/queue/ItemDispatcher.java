@@ -3,6 +3,7 @@ package dev.pharos.recipes.queue;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.CallOutcomeUnknownException;
@@ -15,7 +16,7 @@ import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.queue.QueueStorage.ClaimableItems;
-import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
@@ -97,7 +98,7 @@ final class ItemDispatcher {
         this.context = context;
         this.storage = new QueueStorage(context);
         this.watcher = new QueueWatcher();
-        this.thread = context.client().dispatcher().serialExecutor();
+        this.thread = InternalClients.dispatcher(context.client()).serialExecutor();
     }
 
     /**
@@ -174,7 +175,7 @@ final class ItemDispatcher {
         return !mustShare
                 && wantedFromServer() * (lastValueBytes + KEY_BYTES) <= Multiplexing.MAX_CLAIM_BYTES
                 && System.nanoTime() - rejectedAt > AFTER_REJECTION_NANOS
-                && context.client().supportsExtensions();
+                && InternalClients.recipeRpc(context.client()).supportsExtensions();
     }
 
     private int wantedFromServer() {
@@ -187,7 +188,7 @@ final class ItemDispatcher {
         CompletableFuture<Runnable> next = attempt.claimOnServer(wantedFromServer(), waitMillis)
                 .handle((response, failure) -> failure == null
                         ? () -> onServerClaims(response, lease)
-                        : () -> onServerFailed(attempt, SessionLostException.causeOf(failure)));
+                        : () -> onServerFailed(attempt, InternalSessions.causeOf(failure)));
         then(next, Runnable::run);
     }
 
@@ -214,7 +215,7 @@ final class ItemDispatcher {
                     },
                     thread);
         }
-        if (unknownClaim != null || context.session().isTransient(reason)) {
+        if (unknownClaim != null || InternalSessions.isTransient(context.session(), reason)) {
             handleFailure(reason);
         } else {
             rejectedAt = System.nanoTime();
@@ -290,14 +291,14 @@ final class ItemDispatcher {
         detach(step.thenAcceptAsync(next, thread)
                 .exceptionallyAsync(
                         failure -> {
-                            handleFailure(SessionLostException.causeOf(failure));
+                            handleFailure(InternalSessions.causeOf(failure));
                             return null;
                         },
                         thread));
     }
 
     private void handleFailure(Throwable reason) {
-        boolean isTransient = context.session().isTransient(reason);
+        boolean isTransient = InternalSessions.isTransient(context.session(), reason);
         requests.stream()
                 .filter(request -> !isTransient || request.millisLeft() <= 0)
                 .forEach(request -> request.served().completeExceptionally(reason));

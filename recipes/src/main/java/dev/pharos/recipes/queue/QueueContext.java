@@ -1,8 +1,10 @@
 package dev.pharos.recipes.queue;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.InternalKv;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
@@ -10,6 +12,7 @@ import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.recipes.internal.telemetry.Telemetry;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.Session;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,11 +28,11 @@ record QueueContext(Session session, QueueKeys keys, QueueOptions options) {
 
     /** Returns a future for the application, whose callbacks may block. */
     <T> CompletableFuture<T> dispatch(CompletableFuture<T> step) {
-        return client().dispatcher().dispatch(step);
+        return InternalClients.dispatcher(client()).dispatch(step);
     }
 
     WriteFence newFence() {
-        return session.newFence(keys.fencesPrefix());
+        return InternalSessions.newFence(session, keys.fencesPrefix());
     }
 
     /** Like {@link #commitWithRetries}, for a transaction whose conditions could hold again after it has failed. */
@@ -39,7 +42,7 @@ record QueueContext(Session session, QueueKeys keys, QueueOptions options) {
 
     /** Commits an idempotent transaction, and retries it while the lease lives. Completes on the network thread. */
     CompletableFuture<RetryResult<TxnResult>> commitWithRetries(KeepAliveLease lease, Txn txn) {
-        return RetryingCall.start(client(), () -> !lease.remaining().isZero(), () -> kv().send(txn));
+        return RetryingCall.start(client(), () -> !lease.remaining().isZero(), () -> InternalKv.send(kv(), txn));
     }
 
     /**
@@ -63,7 +66,7 @@ record QueueContext(Session session, QueueKeys keys, QueueOptions options) {
                 Get.prefix(keys.claimsPrefix()).countOnly(),
                 Get.prefix(keys.delayedPrefix()).countOnly(),
                 Get.prefix(keys.deadPrefix()).countOnly());
-        return kv().send(counts).thenApply(counted -> {
+        return InternalKv.send(kv(), counts).thenApply(counted -> {
             long claimed = counted.get(1).count();
             return new QueueSizes(
                     counted.get(0).count() - claimed,

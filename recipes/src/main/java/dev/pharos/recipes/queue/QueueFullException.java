@@ -1,7 +1,9 @@
 package dev.pharos.recipes.queue;
 
+import dev.pharos.client.model.PharosException;
+
 /** Thrown when a queue has reached its maximum number of unfinished items. Nothing was added. */
-public final class QueueFullException extends RuntimeException {
+public final class QueueFullException extends PharosException {
     private static final long serialVersionUID = 1;
 
     QueueFullException(String queue, long capacity) {

@@ -3,7 +3,9 @@ package dev.pharos.recipes.queue;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.metrics.RecipeMeter;
+import dev.pharos.recipes.session.InternalSessions;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,8 +24,7 @@ final class QueueGauges {
 
     static void add(QueueContext queue) {
         if (queue.telemetry().hasMetrics()
-                && queue.session()
-                        .attachments()
+                && InternalSessions.attachments(queue.session())
                         .get(QueueGauges.class, QueueGauges::new)
                         .isNew(queue.keys().name())) {
             queue.telemetry().record(RecipeMeter.QUEUE_FAILURES, 0);
@@ -43,7 +44,7 @@ final class QueueGauges {
             CompletableFuture.delayedExecutor(
                             INTERVAL_SECONDS,
                             TimeUnit.SECONDS,
-                            queue.client().dispatcher().serialExecutor())
+                            InternalClients.dispatcher(queue.client()).serialExecutor())
                     .execute(() -> sample(queue));
             if (failure == null) {
                 queue.telemetry().record(RecipeMeter.QUEUE_DEPTH, sizes.unfinished());

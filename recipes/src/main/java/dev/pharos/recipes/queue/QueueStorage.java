@@ -4,6 +4,7 @@ import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
+import dev.pharos.client.kv.InternalKv;
 import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
@@ -45,7 +46,7 @@ final class QueueStorage {
                 Get.prefix(keys.itemsPrefix()).keysOnly().limit(claims + max),
                 Get.prefix(keys.delayedPrefix()).keysOnly().limit(1),
                 Get.prefix(keys.idleQueue() + "/").countOnly());
-        return context.kv().send(request).thenCompose(response -> evaluate(response, max));
+        return InternalKv.send(context.kv(), request).thenCompose(response -> evaluate(response, max));
     }
 
     private CompletableFuture<ClaimableItems> evaluate(TxnResult response, int max) {

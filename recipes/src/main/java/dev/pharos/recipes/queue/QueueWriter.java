@@ -13,7 +13,7 @@ import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
-import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.wire.value.Bytes;
 import java.util.Deque;
 import java.util.Optional;
@@ -72,7 +72,7 @@ final class QueueWriter {
                     if (failure == null) {
                         result.complete(null);
                     } else {
-                        result.completeExceptionally(SessionLostException.causeOf(failure));
+                        result.completeExceptionally(InternalSessions.causeOf(failure));
                     }
                 });
         return result;

@@ -3,6 +3,7 @@ package dev.pharos.recipes.queue;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.recipes.internal.contention.SessionPositions;
@@ -33,7 +34,7 @@ public final class WorkerPool implements AutoCloseable {
         this.queue = queue;
         this.handler = handler;
         this.workers = Stream.generate(QueueWorker::new).limit(count).toList();
-        this.task = queue.session().client().background().newTask(() -> "the worker pool of " + queue);
+        this.task = InternalClients.background(queue.session().client()).newTask(() -> "the worker pool of " + queue);
         whenDone(terminated(), (done, failure) -> task.close());
         SessionPositions.of(queue.session()).addWorkers(this::closeAsync, terminated());
         workers.forEach(QueueWorker::takeNext);
@@ -44,7 +45,9 @@ public final class WorkerPool implements AutoCloseable {
         workers.forEach(QueueWorker::stop);
         // If the session were closed before, items that no handler has seen would lose an attempt.
         CompletableFuture<Void> settled = queue.settled().completeOnTimeout(null, SETTLE_SECONDS, TimeUnit.SECONDS);
-        return queue.session().client().dispatcher().dispatch(settled).thenCompose(done -> terminated());
+        return InternalClients.dispatcher(queue.session().client())
+                .dispatch(settled)
+                .thenCompose(done -> terminated());
     }
 
     /**
@@ -75,7 +78,8 @@ public final class WorkerPool implements AutoCloseable {
         private static final System.Logger LOG = System.getLogger(QueueWorker.class.getName());
         private static final Duration POLL_TIMEOUT = Duration.ofHours(1);
 
-        private final Executor thread = queue.session().client().dispatcher().serialExecutor();
+        private final Executor thread =
+                InternalClients.dispatcher(queue.session().client()).serialExecutor();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private volatile @Nullable CompletableFuture<Optional<ClaimedItem>> polling;
         private volatile @Nullable Thread handling;

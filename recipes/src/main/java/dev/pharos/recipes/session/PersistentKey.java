@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
@@ -18,6 +19,7 @@ import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.client.watch.InternalWatchers;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.client.watch.WatchEvent;
@@ -25,7 +27,6 @@ import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.internal.retry.WriteFence;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -97,11 +98,11 @@ public final class PersistentKey implements AutoCloseable {
         this.session = session;
         this.client = session.client();
         this.tracker = tracker;
-        this.task = client.background().newTask(() -> "the write of " + tracker.key.toUtf8());
+        this.task = InternalClients.background(client).newTask(() -> "the write of " + tracker.key.toUtf8());
         detach(released.thenRun(task::close));
         this.fence = session.newFence(fencePrefix);
         this.value = value;
-        this.callbacks = client.dispatcher().serialExecutor();
+        this.callbacks = InternalClients.dispatcher(client).serialExecutor();
         this.watcher = client.watchAsync(WatchOptions.key(tracker.key).withInitialState(), new WatchListener() {
             @Override
             public void onEvents(WatchBatch batch) {
@@ -134,7 +135,7 @@ public final class PersistentKey implements AutoCloseable {
                 endSession();
             }
         });
-        watcher.whenCreated(() -> runSoon(this::verifyUnlessWatched));
+        InternalWatchers.whenCreated(watcher, () -> runSoon(this::verifyUnlessWatched));
     }
 
     /** Starts maintaining the key, without waiting for the first write; see {@link #whenPresent}. */
@@ -163,34 +164,21 @@ public final class PersistentKey implements AutoCloseable {
                 WriteFence.ownerOf(session.client()).fencePrefix());
     }
 
-    /**
-     * Starts maintaining the key, with a fence key under the given prefix.
-     *
-     * @hidden
-     */
-    @Internal
-    public static PersistentKey start(Session session, Bytes key, Bytes value, boolean takesOver, String fencePrefix) {
+    /** Starts maintaining the key, with a fence key under the given prefix. */
+    static PersistentKey start(Session session, Bytes key, Bytes value, boolean takesOver, String fencePrefix) {
         return new PersistentKey(session, new OwnWriteTracker(key, takesOver), value, fencePrefix);
     }
 
     /**
      * Makes further writes respect another owner, even if the takeover has not been confirmed. A request that has
      * already been passed to the client is not affected.
-     *
-     * @hidden
      */
-    @Internal
-    public synchronized void cancelTakeOver() {
+    synchronized void cancelTakeOver() {
         tracker.takesOver = false;
     }
 
-    /**
-     * Returns whether a write of the key has ever been started. It may have taken effect without a response.
-     *
-     * @hidden
-     */
-    @Internal
-    public synchronized boolean mayHaveBeenWritten() {
+    /** Returns whether a write of the key has ever been started. It may have taken effect without a response. */
+    synchronized boolean mayHaveBeenWritten() {
         return tracker.mayHaveWritten();
     }
 
@@ -232,13 +220,8 @@ public final class PersistentKey implements AutoCloseable {
                 : task.rejection().map(Throwable::getMessage).filter(reason -> state == PersistentKeyState.PENDING);
     }
 
-    /**
-     * Sets a listener that runs on a callback thread when {@link #rejection} may have changed.
-     *
-     * @hidden
-     */
-    @Internal
-    public void onRejectionChange(Runnable listener) {
+    /** Sets a listener that runs on a callback thread when {@link #rejection} may have changed. */
+    void onRejectionChange(Runnable listener) {
         rejectionListener = listener;
     }
 
@@ -320,7 +303,7 @@ public final class PersistentKey implements AutoCloseable {
 
     private void commit(KeepAliveLease current, Function<Compare[], Txn> txn, Consumer<TxnResult> then) {
         writing = true;
-        whenDone(client.dispatcher().dispatch(fence.send(current.id(), txn)), (result, failure) -> {
+        whenDone(InternalClients.dispatcher(client).dispatch(fence.send(current.id(), txn)), (result, failure) -> {
             synchronized (this) {
                 boolean wasRejected = task.rejection().isPresent();
                 if (failure == null) {
@@ -331,7 +314,7 @@ public final class PersistentKey implements AutoCloseable {
                     needsDeletion = state == PersistentKeyState.CLOSED;
                     delay = task.retryAfter(failure);
                     detach(delay.thenRunAsync(
-                            this::writeNext, client.dispatcher().serialExecutor()));
+                            this::writeNext, InternalClients.dispatcher(client).serialExecutor()));
                 }
                 if (wasRejected != task.rejection().isPresent()) {
                     callbacks.execute(() -> rejectionListener.run());
@@ -449,7 +432,7 @@ public final class PersistentKey implements AutoCloseable {
      */
     public CompletableFuture<Void> closeAsync() {
         startClosing();
-        return client.dispatcher().dispatch(released.copy());
+        return InternalClients.dispatcher(client).dispatch(released.copy());
     }
 
     private synchronized void startClosing() {

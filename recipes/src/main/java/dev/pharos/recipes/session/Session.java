@@ -4,15 +4,16 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Attachments;
 import dev.pharos.client.internal.BackgroundTasks;
+import dev.pharos.client.lease.InternalLeases;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.internal.retry.WriteFence;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,8 +102,8 @@ public final class Session implements AutoCloseable {
         this.client = client;
         this.ttl = ttl;
         this.onLoss = onLoss;
-        this.task = client.background().newTask(() -> "the lease of a session");
-        this.callbacks = client.dispatcher().serialExecutor();
+        this.task = InternalClients.background(client).newTask(() -> "the lease of a session");
+        this.callbacks = InternalClients.dispatcher(client).serialExecutor();
         this.fences = new WriteFence.Context(client, 0, this::reportLoss);
     }
 
@@ -134,11 +135,8 @@ public final class Session implements AutoCloseable {
      * Like {@link #openRecovering}, but resumes a lost lease if the cluster still has it, for example after a restart
      * of all members. The clients then do not need to write all their keys again. Use this method only for
      * {@link PersistentKey}, because a lock that its holder has given up would stay locked indefinitely.
-     *
-     * @hidden
      */
-    @Internal
-    public static Session openResuming(Client client, Duration ttl) {
+    static Session openResuming(Client client, Duration ttl) {
         return openWithoutWaiting(client, ttl, OnLoss.RESUME);
     }
 
@@ -170,13 +168,8 @@ public final class Session implements AutoCloseable {
         return current;
     }
 
-    /**
-     * Returns an exception that says why there is no lease now.
-     *
-     * @hidden
-     */
-    @Internal
-    public synchronized SessionLostException noLeaseException() {
+    /** Returns an exception that says why there is no lease now. */
+    synchronized SessionLostException noLeaseException() {
         if (lease.isCompletedExceptionally()) {
             return ((SessionLostException)
                             lease.handle((none, reason) -> reason).join())
@@ -193,34 +186,19 @@ public final class Session implements AutoCloseable {
         return Optional.ofNullable(requestFailure);
     }
 
-    /**
-     * Returns whether this is the id of the current lease.
-     *
-     * @hidden
-     */
-    @Internal
-    public boolean hasLease(long id) {
+    /** Returns whether this is the id of the current lease. */
+    boolean hasLease(long id) {
         KeepAliveLease current = current();
         return current != null && current.id() == id;
     }
 
-    /**
-     * Creates a fence for writes that bind keys to this session's leases.
-     *
-     * @hidden
-     */
-    @Internal
-    public WriteFence newFence(String prefix) {
+    /** Creates a fence for writes that bind keys to this session's leases. */
+    WriteFence newFence(String prefix) {
         return new WriteFence(fences, prefix);
     }
 
-    /**
-     * Returns the state that the recipes keep for this session.
-     *
-     * @hidden
-     */
-    @Internal
-    public Attachments attachments() {
+    /** Returns the state that the recipes keep for this session. */
+    Attachments attachments() {
         return attachments;
     }
 
@@ -231,7 +209,7 @@ public final class Session implements AutoCloseable {
         }
         KeepAliveLease current = current();
         if (current != null && current.id() == id) {
-            current.reportLoss(reason);
+            InternalLeases.reportLoss(current, reason);
             onLost(current, reason);
         }
     }
@@ -359,11 +337,8 @@ public final class Session implements AutoCloseable {
     /**
      * Whether an operation that failed under this session may succeed when it is retried. If it failed because the
      * lease was lost, a recovering session gets another one.
-     *
-     * @hidden
      */
-    @Internal
-    public boolean isTransient(Throwable failure) {
+    boolean isTransient(Throwable failure) {
         Throwable cause = SessionLostException.causeOf(failure);
         return cause instanceof CallFailedException call
                 ? call.isTransient()

@@ -1,6 +1,7 @@
 package dev.pharos.recipes.stm;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.GetResult;
@@ -113,7 +114,7 @@ public final class Stm {
      */
     public <R extends @Nullable Object> CompletableFuture<R> runAsync(Function<Transaction, R> function) {
         CompletableFuture<R> result = new CompletableFuture<>();
-        client.dispatcher().serialExecutor().execute(() -> {
+        InternalClients.dispatcher(client).serialExecutor().execute(() -> {
             try {
                 result.complete(run(function, () -> !result.isDone()));
             } catch (RuntimeException | Error failure) {

@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
@@ -22,11 +23,10 @@ import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.contention.SessionPositions;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.Session;
-import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.recipes.topic.Topic.TopicStats.MessageCounts;
 import dev.pharos.recipes.topic.TopicStorage.Segment;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.time.Instant;
@@ -144,10 +144,8 @@ public final class Topic {
      * application can start during an outage.
      *
      * @return stops the member, and completes when its listener has returned
-     * @hidden
      */
-    @Internal
-    public Supplier<CompletableFuture<?>> join(Session session, String group, TopicListener listener) {
+    Supplier<CompletableFuture<?>> join(Session session, String group, TopicListener listener) {
         return new GroupMember(session, group, listener, false).start()::stop;
     }
 
@@ -374,11 +372,12 @@ public final class Topic {
 
         GroupMember(Session session, String group, TopicListener listener, boolean hasGroup) {
             this.hasGroup = hasGroup;
-            this.task = session.client().background().newTask(() -> "the group " + group + " of " + Topic.this);
+            this.task = InternalClients.background(session.client())
+                    .newTask(() -> "the group " + group + " of " + Topic.this);
             this.session = session;
             this.group = group;
             this.listener = listener;
-            this.thread = session.client().dispatcher().serialExecutor();
+            this.thread = InternalClients.dispatcher(session.client()).serialExecutor();
         }
 
         GroupMember start() {
@@ -426,7 +425,7 @@ public final class Topic {
                 detach(task.retryAfter(failure).thenRunAsync(() -> afterConsuming(null), thread));
             } else {
                 close();
-                listener.onEnd(SessionLostException.causeOf(failure));
+                listener.onEnd(InternalSessions.causeOf(failure));
             }
         }
 

@@ -3,6 +3,7 @@ package dev.pharos.recipes.topic;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Get.SortField;
@@ -72,13 +73,12 @@ final class TopicConsumer {
     TopicConsumer(TopicStorage storage, TopicListener listener, LongConsumer onDelivered, Consumer<Throwable> onEnd) {
         this.storage = storage;
         this.listener = listener;
-        this.deliveries = storage.client()
-                .background()
+        this.deliveries = InternalClients.background(storage.client())
                 .newTask(() -> "a listener of the topic " + storage.keys().name());
         this.onDelivered = onDelivered;
         this.onEnd = onEnd;
         this.reader = new TopicPageReader();
-        this.thread = storage.client().dispatcher().serialExecutor();
+        this.thread = InternalClients.dispatcher(storage.client()).serialExecutor();
     }
 
     void start(long after) {

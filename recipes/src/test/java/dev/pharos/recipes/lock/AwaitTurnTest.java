@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.internal.QueueMembership;
@@ -94,7 +95,9 @@ final class AwaitTurnTest {
             QueueMembership others = new QueueMembership(Bytes.fromUtf8(name), ALL);
             turns.put(
                     name,
-                    client.awaitTurn(others, second, client.kv().put(second, "").revision()));
+                    InternalClients.recipeRpc(client)
+                            .awaitTurn(
+                                    others, second, client.kv().put(second, "").revision()));
         }
         for (String name : List.copyOf(turns.keySet())) {
             assertThat(turns.values()).noneMatch(CompletableFuture::isDone);
@@ -116,7 +119,7 @@ final class AwaitTurnTest {
     private void await(String name, Key key, int times) {
         QueueMembership others = new QueueMembership(Bytes.fromUtf8(name), key.isWriter() ? ALL : WRITERS);
         for (int i = 0; i < times; i++) {
-            key.waits().add(client.awaitTurn(others, key.name(), key.revision()));
+            key.waits().add(InternalClients.recipeRpc(client).awaitTurn(others, key.name(), key.revision()));
         }
     }
 
@@ -135,7 +138,9 @@ final class AwaitTurnTest {
     private void leave(Key key) {
         boolean wasBlocked = isBlocked(key);
         if (!wasBlocked && random.nextBoolean()) {
-            assertThat(client.release(List.of(key.name()), key.revision()).join())
+            assertThat(InternalClients.recipeRpc(client)
+                            .release(List.of(key.name()), key.revision())
+                            .join())
                     .isTrue();
         } else {
             client.kv().delete(key.name());
@@ -166,13 +171,19 @@ final class AwaitTurnTest {
     @Test
     void a_late_release_does_not_count_for_a_new_key_with_the_same_name() {
         long old = client.kv().put("reused/holder", "").revision();
-        assertThat(client.release(List.of("reused/holder"), old).join()).isTrue();
+        assertThat(InternalClients.recipeRpc(client)
+                        .release(List.of("reused/holder"), old)
+                        .join())
+                .isTrue();
         client.kv().put("reused/holder", "");
         long waiter = client.kv().put("reused/waiter", "").revision();
-        CompletableFuture<?> turn =
-                client.awaitTurn(new QueueMembership(Bytes.fromUtf8("reused"), List.of()), "reused/waiter", waiter);
+        CompletableFuture<?> turn = InternalClients.recipeRpc(client)
+                .awaitTurn(new QueueMembership(Bytes.fromUtf8("reused"), List.of()), "reused/waiter", waiter);
 
-        assertThat(client.release(List.of("reused/holder"), old).join()).isFalse();
+        assertThat(InternalClients.recipeRpc(client)
+                        .release(List.of("reused/holder"), old)
+                        .join())
+                .isFalse();
 
         assertThat(client.kv().get("reused/holder")).isPresent();
         assertThat(turn).isNotDone();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.Credentials;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
@@ -164,7 +165,7 @@ final class EarlyHandOverTest {
                 }
                 case WRITE_WITH_THE_RELEASE -> holder.commitAndReleaseAsync(write);
                 case RELEASED_BY_ANOTHER_APPLICATION ->
-                    waiters.client().release(List.of(holder.key()), holder.fencingToken());
+                    InternalClients.recipeRpc(waiters.client()).release(List.of(holder.key()), holder.fencingToken());
                 case DELETED_BY_AN_OPERATOR -> holders.client().kv().async().delete(Delete.key(holder.key()));
             };
         }

@@ -3,6 +3,7 @@ package dev.pharos.recipes.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
@@ -46,7 +47,8 @@ final class HandOverTest implements ClientMetrics {
                 Session session = Session.open(client, Duration.ofMinutes(10))) {
             long holder = other.kv().put("lock/holder", "").revision();
 
-            client.awaitTurn(new QueueMembership(Bytes.fromUtf8("lock"), List.of()), "lock/holder", holder)
+            InternalClients.recipeRpc(client)
+                    .awaitTurn(new QueueMembership(Bytes.fromUtf8("lock"), List.of()), "lock/holder", holder)
                     .join();
             // Calls are counted after their futures are complete.
             Await.until(() -> calls.contains("Turns/AwaitTurn"));

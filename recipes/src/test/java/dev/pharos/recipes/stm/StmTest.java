@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.recipes.SharedServerTestBase;
@@ -243,7 +244,7 @@ final class StmTest extends SharedServerTestBase {
             running.countDown();
             tx.put("a", "2");
             awaitQuietly(cancelled);
-            client.dispatcher().serialExecutor().execute(over::countDown);
+            InternalClients.dispatcher(client).serialExecutor().execute(over::countDown);
             return true;
         });
         running.await();

@@ -10,6 +10,7 @@ import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceOverride;
 import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.InternalRegistryKeys;
 import dev.pharos.formats.registry.MalformedValueException;
 import dev.pharos.formats.registry.Presence;
 import dev.pharos.formats.registry.SiteKeys;
@@ -167,7 +168,7 @@ public final class ServiceEventRecorder implements ChangeBatchListener {
 
     private void record(Event event, DiscoveryKeys registry) {
         Origin origin = originOf(event);
-        Optional<String> retired = registry.parseRetirementKey(event.key());
+        Optional<String> retired = InternalRegistryKeys.parseRetirementKey(registry, event.key());
         if (retired.isPresent() && event.kind() == Event.Kind.PUT) {
             ParsedKey wholeService = new ParsedKey(retired.get(), DiscoveryKeys.KeyType.SETTINGS, "");
             add(new Change(event, registry, wholeService, origin), Cause.RETIRED, "");

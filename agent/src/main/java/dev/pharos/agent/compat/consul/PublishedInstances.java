@@ -8,6 +8,7 @@ import dev.pharos.agent.registration.FailingInstances;
 import dev.pharos.agent.registration.ServiceDefinitionDirectory;
 import dev.pharos.client.Client;
 import dev.pharos.client.Credentials;
+import dev.pharos.client.InternalClients;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.registration.Registration;
@@ -95,7 +96,8 @@ final class PublishedInstances {
                 this.close = () -> {};
             } else {
                 String[] login = token.split(":", 2);
-                Client client = clients.forCallers().forUser(new Credentials.UserPassword(login[0], login[1]));
+                Client client =
+                        InternalClients.forUser(clients.forCallers(), new Credentials.UserPassword(login[0], login[1]));
                 this.discovery =
                         DiscoveryClient.of(client, DiscoveryOptions.defaults().withKeys(clients.keys()));
                 this.close = client::close;

@@ -9,6 +9,7 @@ import dev.pharos.cli.pharos.apps.ApplicationStore.Step;
 import dev.pharos.cli.pharos.services.ServicesContext;
 import dev.pharos.client.Client;
 import dev.pharos.client.Credentials;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.TlsOptions;
 import dev.pharos.client.internal.CredentialsFile;
 import dev.pharos.client.internal.Futures;
@@ -97,8 +98,9 @@ record CredentialsIssuer(RunningCommand command, ServicesContext cluster, Applic
                 throw new IllegalStateException(problem);
             }
             if (content.value("password").isPresent()) {
-                try (Client login = cluster.client()
-                        .forUser(new Credentials.UserPassword(
+                try (Client login = InternalClients.forUser(
+                        cluster.client(),
+                        new Credentials.UserPassword(
                                 user, content.value("password").get()))) {
                     Futures.await(login.authenticate());
                 }

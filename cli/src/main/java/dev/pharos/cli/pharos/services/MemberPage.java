@@ -3,6 +3,7 @@ package dev.pharos.cli.pharos.services;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Ints;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.TlsOptions;
 import dev.pharos.client.model.Endpoint;
 import java.io.IOException;
@@ -41,7 +42,7 @@ public record MemberPage(int status, boolean isTemporary, String text) {
                 .toURL()
                 .openConnection(Proxy.NO_PROXY);
         if (http instanceof HttpsURLConnection https && tls.isPresent()) {
-            https.setSSLSocketFactory(tls.get().toClientTls().loadForSockets());
+            https.setSSLSocketFactory(InternalClients.toClientTls(tls.get()).loadForSockets());
         }
         authorization.ifPresent(value -> http.setRequestProperty("Authorization", value));
         http.setInstanceFollowRedirects(false);

@@ -13,6 +13,7 @@ import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.InternalRegistryKeys;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.ServiceSettings;
 import java.time.Duration;
@@ -53,7 +54,7 @@ final class RegistryReader {
     ConsumerSummary consumers(String service) {
         String prefix = keys.consumerAckPrefix(service);
         List<ConsumerAck> all = kv.get(Get.prefix(prefix)).keyValues().stream()
-                .filter(pair -> !DiscoveryKeys.isFenceKey(pair.key()))
+                .filter(pair -> !InternalRegistryKeys.isFenceKey(pair.key()))
                 .map(pair -> ConsumerAck.parse(pair.value().toUtf8()))
                 .toList();
         return new ConsumerSummary(

@@ -10,6 +10,7 @@ import com.google.gson.JsonObject;
 import dev.pharos.cli.frame.Command;
 import dev.pharos.cli.frame.RunningCommand;
 import dev.pharos.client.kv.Get;
+import dev.pharos.formats.registry.InternalRegistryKeys;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.AlignedColumns;
 import dev.pharos.runtime.text.JsonBuilder;
@@ -174,7 +175,7 @@ final class ServiceHistoryCommands {
                 throw ExitException.escapedError(
                         "only an operator can retire a service, because that silences its alert");
             }
-            String key = context.keys().retirementKey(service);
+            String key = InternalRegistryKeys.retirementKey(context.keys(), service);
             context.client().kv().put(key, "");
             context.client().kv().delete(key);
             context.print(

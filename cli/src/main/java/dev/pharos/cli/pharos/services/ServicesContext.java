@@ -18,6 +18,7 @@ import dev.pharos.client.model.Endpoint;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.admin.DiscoveryAdmin;
 import dev.pharos.formats.registry.DiscoveryKeys;
+import dev.pharos.formats.registry.InternalRegistryKeys;
 import dev.pharos.formats.registry.SiteKeys;
 import dev.pharos.formats.registry.SiteLink;
 import dev.pharos.recovery.backup.LiveCluster;
@@ -114,7 +115,7 @@ public final class ServicesContext implements AutoCloseable {
         }
         ServicesContext context = new ServicesContext(command, site.get().copyOf(keysOf(command)), false);
         try {
-            SiteLink link = SiteLink.read(
+            SiteLink link = InternalRegistryKeys.readLink(
                             site.get(),
                             keysOf(command).rootPrefix(),
                             key -> context.client.kv().get(key).map(KeyValue::value))

@@ -1,6 +1,5 @@
 package dev.pharos.formats.registry;
 
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 import java.util.Optional;
 
@@ -80,23 +79,13 @@ public record DiscoveryKeys(String root) {
         return typePrefix(service, keyType) + id;
     }
 
-    /**
-     * Returns the prefix of the fence keys for a prefix of instances or of acknowledgements.
-     *
-     * @hidden
-     */
-    @Internal
-    public static String fencePrefix(String prefix) {
+    /** Returns the prefix of the fence keys for a prefix of instances or of acknowledgements. */
+    static String fencePrefix(String prefix) {
         return prefix + FENCES;
     }
 
-    /**
-     * Returns whether a key among instances or acknowledgements is a fence key. Their IDs have no slash.
-     *
-     * @hidden
-     */
-    @Internal
-    public static boolean isFenceKey(Bytes key) {
+    /** Returns whether a key among instances or acknowledgements is a fence key. Their IDs have no slash. */
+    static boolean isFenceKey(Bytes key) {
         return key.toUtf8().contains("/" + FENCES);
     }
 
@@ -105,23 +94,13 @@ public record DiscoveryKeys(String root) {
         return servicePrefix(service) + SETTINGS;
     }
 
-    /**
-     * Returns the key whose write tells the members that a service is not expected to return.
-     *
-     * @hidden
-     */
-    @Internal
-    public String retirementKey(String service) {
+    /** Returns the key whose write tells the members that a service is not expected to return. */
+    String retirementKey(String service) {
         return servicePrefix(service) + RETIRED;
     }
 
-    /**
-     * Returns the service of a {@link #retirementKey}; empty for any other key.
-     *
-     * @hidden
-     */
-    @Internal
-    public Optional<String> parseRetirementKey(Bytes key) {
+    /** Returns the service of a {@link #retirementKey}; empty for any other key. */
+    Optional<String> parseRetirementKey(Bytes key) {
         String text = key.toUtf8();
         int slash = text.indexOf('/', rootPrefix().length());
         return text.startsWith(rootPrefix())

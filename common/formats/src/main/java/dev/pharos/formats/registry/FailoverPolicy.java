@@ -1,11 +1,7 @@
 package dev.pharos.formats.registry;
 
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.GoDuration;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,12 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.Stream;
 
 /**
- * The settings of a service for failover between sites. This class also contains the function that divides the
- * service's calls among the sites. Invalid settings are treated as missing. Instances are immutable.
+ * The settings of a service for failover between sites. Invalid settings are treated as missing.
  *
  * @param isExported whether other sites may copy the service
  * @param order the sites that receive calls, in order of preference, including {@link SiteShare#LOCAL}
@@ -87,106 +80,5 @@ public record FailoverPolicy(
     /** Returns whether calls may go to other sites. */
     public boolean usesOtherSites() {
         return order.size() > 1;
-    }
-
-    /**
-     * A service in one site.
-     *
-     * @param policy from the service's settings in that site
-     * @param held the ids of the instances that the registry has lost, and that a caller still keeps
-     * @hidden
-     */
-    @Internal
-    public record Site(
-            String name,
-            Optional<SiteLink> link,
-            FailoverPolicy policy,
-            Collection<ServiceInstance> instances,
-            Set<String> held) {
-        private Stream<ServiceInstance> available() {
-            return instances.stream().filter(one -> one.isAvailable() && !held.contains(one.id()));
-        }
-
-        /** Returns the fraction of all calls that its registered instances can take, from 0 to 1. */
-        private double capacity() {
-            double present =
-                    available().mapToDouble(one -> one.status().weightFactor()).sum();
-            double needed = policy.minInstances() > 0
-                    ? policy.minInstances()
-                    : instances.stream()
-                                    .filter(one -> one.isAvailable() || one.status() == InstanceStatus.FAILING)
-                                    .count()
-                            / MAX_LOAD_FACTOR;
-            return present == 0 ? 0 : Math.min(1, present / needed);
-        }
-
-        private boolean isStale() {
-            return link.filter(known -> known.state() != SiteLink.State.CURRENT).isPresent();
-        }
-
-        /** Returns the capacity of the site, or 0 if the other sites take precedence. */
-        public double preferredCapacity() {
-            return policy.isDrained() || isStale() ? 0 : capacity();
-        }
-    }
-
-    /**
-     * The distribution of the calls among the sites.
-     *
-     * @param shares in the order of the sites. They add up to 1, unless no site has an instance that takes calls
-     * @param isCovered whether the registered instances can take all calls, so that held instances are not needed
-     * @hidden
-     */
-    @Internal
-    public record Division(List<SiteShare> shares, boolean isCovered) {}
-
-    /**
-     * Divides the calls. Each site in turn takes as many of the remaining calls as it has capacity for. If the total
-     * capacity is too small, all sites are overloaded equally. If the total capacity is 0, the last resorts are, in
-     * this order: drained sites, sites with a broken link, which may be gone, and held instances.
-     *
-     * @param regained for each site, how much of its {@link Site#preferredCapacity} may be used so far
-     * @hidden
-     */
-    @Internal
-    public static Division divide(List<Site> sites, ToDoubleFunction<Site> regained) {
-        double[] shares = new double[sites.size()];
-        fill(shares, sites, regained);
-        double total = fill(shares, sites, Site::preferredCapacity);
-        if (total == 0) {
-            total = fill(shares, sites, site -> site.isStale() ? 0 : site.capacity());
-        }
-        if (total == 0) {
-            total = fill(shares, sites, Site::capacity);
-        }
-        boolean isCovered = total > 0.999;
-        if (total == 0) {
-            total = fill(
-                    shares, sites, site -> site.instances().stream().anyMatch(ServiceInstance::isAvailable) ? 1 : 0);
-        }
-        List<SiteShare> result = new ArrayList<>();
-        for (int i = 0; i < shares.length; i++) {
-            Site site = sites.get(i);
-            result.add(new SiteShare(
-                    site.name(),
-                    total == 0 ? 0 : shares[i] / total,
-                    site.preferredCapacity(),
-                    (int) site.available().count(),
-                    site.policy().isDrained(),
-                    site.policy().isExported(),
-                    site.link()));
-        }
-        return new Division(List.copyOf(result), isCovered);
-    }
-
-    /** Raises the shares in their order, each up to its limit, until they add up to 1. Returns their sum. */
-    private static double fill(double[] shares, List<Site> sites, ToDoubleFunction<Site> limit) {
-        double total = Arrays.stream(shares).sum();
-        for (int i = 0; i < shares.length && total < 0.999; i++) {
-            double more = Math.max(0, Math.min(1 - total, limit.applyAsDouble(sites.get(i)) - shares[i]));
-            shares[i] += more;
-            total += more;
-        }
-        return total;
     }
 }

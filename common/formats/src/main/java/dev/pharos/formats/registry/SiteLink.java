@@ -2,7 +2,6 @@ package dev.pharos.formats.registry;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.time.Instant;
@@ -109,10 +108,8 @@ public record SiteLink(String site, String prefix, State state, Report report) {
      * Reads the state of a link; empty if there is no such link.
      *
      * @param values returns the value of a key
-     * @hidden
      */
-    @Internal
-    public static Optional<SiteLink> read(SiteKeys keys, String prefix, Function<String, Optional<Bytes>> values) {
+    static Optional<SiteLink> read(SiteKeys keys, String prefix, Function<String, Optional<Bytes>> values) {
         return values.apply(keys.reportKey(prefix)).map(Report::decode).map(report -> {
             State state;
             if (!report.maxStale().isZero()

@@ -3,10 +3,10 @@ package dev.pharos.spring.coordination;
 import dev.pharos.app.RecipeScope;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.election.Election;
+import dev.pharos.recipes.election.InternalElections;
 import dev.pharos.recipes.election.LeaderLatch;
 import dev.pharos.recipes.election.LeaderLatchListener;
 import dev.pharos.recipes.election.Leadership;
-import dev.pharos.wire.Internal;
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.Map;
@@ -105,7 +105,7 @@ public final class Leaderships implements SmartLifecycle {
     }
 
     private Optional<Leadership> finishing(String name) {
-        return Optional.ofNullable(finishing.get(name)).filter(Leadership::isExclusive);
+        return Optional.ofNullable(finishing.get(name)).filter(InternalElections::isExclusive);
     }
 
     /** Runs the method if this instance leads and isn't stopping. */
@@ -149,13 +149,8 @@ public final class Leaderships implements SmartLifecycle {
         }
     }
 
-    /**
-     * Starts no more methods, and hands the leaderships over as soon as the running ones have returned.
-     *
-     * @hidden
-     */
-    @Internal
-    public void beginStop() {
+    /** Starts no more methods, and hands the leaderships over as soon as the running ones have returned. */
+    void beginStop() {
         methods.rejectNewWork();
         latches.forEach((name, latch) -> latch.leadership().ifPresent(held -> finishing.put(name, held)));
         resignIfStopped();

@@ -7,6 +7,7 @@ import dev.pharos.app.Pharos;
 import dev.pharos.app.RecipeScope;
 import dev.pharos.recipes.Codec;
 import dev.pharos.recipes.queue.ClaimedItem;
+import dev.pharos.recipes.topic.InternalTopics;
 import dev.pharos.recipes.topic.Topic;
 import dev.pharos.recipes.topic.TopicMessage;
 import dev.pharos.spring.coordination.PharosLeaderOnly;
@@ -134,7 +135,8 @@ public final class ListenerContainer implements SmartInitializingSingleton, Smar
                 groups.add(topic + group),
                 "another method has the group " + group
                         + ", and only one of them would receive messages; set a different group");
-        return () -> topic.join(scope.session(), group, message -> invoker.call(message.value(), message));
+        return () ->
+                InternalTopics.join(topic, scope.session(), group, message -> invoker.call(message.value(), message));
     }
 
     private String resolve(String attribute) {

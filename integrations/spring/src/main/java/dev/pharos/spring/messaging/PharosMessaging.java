@@ -6,7 +6,6 @@ import dev.pharos.app.Pharos;
 import dev.pharos.recipes.Codec;
 import dev.pharos.recipes.queue.TypedQueue;
 import dev.pharos.recipes.topic.TypedTopic;
-import dev.pharos.wire.Internal;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import org.springframework.beans.factory.BeanFactory;
@@ -22,8 +21,6 @@ public final class PharosMessaging {
     private final Pharos pharos;
     private final BeanFactory beans;
 
-    /** @hidden */
-    @Internal
     public PharosMessaging(Pharos pharos, BeanFactory beans) {
         this.pharos = pharos;
         this.beans = beans;

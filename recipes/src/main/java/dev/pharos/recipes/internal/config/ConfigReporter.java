@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.formats.internal.config.ConfigQuestion;
 import dev.pharos.formats.internal.config.ConfigReport;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.PersistentKey;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.wire.value.Bytes;
@@ -124,7 +125,7 @@ final class ConfigReporter implements AutoCloseable {
         synchronized (this) {
             if (report == null && !thread.isShutdown()) {
                 session = session == null ? Session.openRecovering(client, TTL) : session;
-                report = PersistentKey.start(session, key, value, false, key.toUtf8() + ".fence/");
+                report = InternalSessions.startKey(session, key, value, false, key.toUtf8() + ".fence/");
             } else if (report != null && !value.equals(written)) {
                 report.update(value);
             }

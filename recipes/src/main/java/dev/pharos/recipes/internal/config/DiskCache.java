@@ -1,6 +1,7 @@
 package dev.pharos.recipes.internal.config;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.CacheDirectory;
 import dev.pharos.formats.internal.config.ConfigEntry;
 import dev.pharos.wire.value.Bytes;
@@ -20,7 +21,7 @@ public final class DiskCache {
 
         String identity = List.of(
                         application,
-                        client.namespace().prefix().toHex(),
+                        InternalClients.namespace(client).prefix().toHex(),
                         variant,
                         root.equals(CacheDirectory.inHome())
                                 ? client.rpc().channel().clusterName()

@@ -3,6 +3,7 @@ package dev.pharos.recipes.internal.contention;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Get.SortField;
@@ -11,6 +12,7 @@ import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.QueueMembership;
@@ -153,7 +155,7 @@ public record ContenderQueue(
             String value, WaitLimit limit, CompletableFuture<Optional<QueuePosition>> result, boolean mayRestart) {
         Executor executor = limit.thread().isPresent()
                 ? Runnable::run
-                : session.client().dispatcher().serialExecutor();
+                : InternalClients.dispatcher(session.client()).serialExecutor();
         CompletableFuture<Void> gate = SessionPositions.of(session).gate(kind, limit);
         if (!gate.isDone()) {
 
@@ -162,7 +164,7 @@ public record ContenderQueue(
         }
         whenDone(awaitLease(limit, result), (lease, noLease) -> {
             if (noLease != null) {
-                result.completeExceptionally(SessionLostException.causeOf(noLease));
+                result.completeExceptionally(InternalSessions.causeOf(noLease));
             } else if (!result.isDone()) {
                 String id = Long.toHexString(lease.id()) + "." + LAST_NUMBER.incrementAndGet();
                 QueuePosition position = new QueuePosition(
@@ -253,7 +255,9 @@ public record ContenderQueue(
      * Reads what an entry needs to know about the older keys. Readers do not wait for each other, so they are counted.
      */
     Operation[] readOlder() {
-        Get all = session.client().supportsExtensions() ? Get.prefix(prefix()).countOnly() : getLast();
+        Get all = InternalClients.recipeRpc(session.client()).supportsExtensions()
+                ? Get.prefix(prefix()).countOnly()
+                : getLast();
         return isShared() ? new Operation[] {all, Get.prefix(keyPrefixes.get(0)).countOnly()} : new Operation[] {all};
     }
 

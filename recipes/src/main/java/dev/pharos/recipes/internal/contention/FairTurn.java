@@ -3,6 +3,7 @@ package dev.pharos.recipes.internal.contention;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.recipes.session.Session;
@@ -98,7 +99,7 @@ public final class FairTurn {
                     .orTimeout(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
                     .thenAccept(positions::add));
         }
-        return client.dispatcher().dispatch(taken.<Void>handle((done, withoutTurn) -> null));
+        return InternalClients.dispatcher(client).dispatch(taken.<Void>handle((done, withoutTurn) -> null));
     }
 
     /** Ends the turn, if there is one. Never fails. */
@@ -108,8 +109,8 @@ public final class FairTurn {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> left = leaveQueues();
-        detach(left.thenRunAsync(own::close, client.dispatcher().serialExecutor()));
-        return client.dispatcher().dispatch(left);
+        detach(left.thenRunAsync(own::close, InternalClients.dispatcher(client).serialExecutor()));
+        return InternalClients.dispatcher(client).dispatch(left);
     }
 
     private CompletableFuture<Void> leaveQueues() {

@@ -6,6 +6,7 @@ import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import com.google.common.collect.Maps;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.channel.ReadFloor;
 import dev.pharos.client.kv.Compare;
@@ -14,6 +15,7 @@ import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.DeleteResult;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
+import dev.pharos.client.kv.InternalKv;
 import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
@@ -31,6 +33,7 @@ import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.internal.retry.WriteFence;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.error.EtcdError;
@@ -129,7 +132,7 @@ public final class QueuePosition {
         this.key = keys.get(0);
         this.limit = limit;
         // A fence key under the name itself would block etcd's own clients.
-        this.fence = queue.session().newFence(queue.name() + ".fence/");
+        this.fence = InternalSessions.newFence(queue.session(), queue.name() + ".fence/");
     }
 
     /** Makes a transition if the state is within the given range. */
@@ -204,7 +207,7 @@ public final class QueuePosition {
                 }),
                 (done, failure) -> {
                     if (failure != null) {
-                        abort(SessionLostException.causeOf(failure));
+                        abort(InternalSessions.causeOf(failure));
                     }
                 });
     }
@@ -218,7 +221,7 @@ public final class QueuePosition {
     public CompletableFuture<TxnResult> send(Txn txn) {
         return retry(() -> turn.isDone()
                 ? CompletableFuture.failedFuture(new CancellationException())
-                : client.kv().async().send(txn));
+                : InternalKv.send(client.kv().async(), txn));
     }
 
     /** Fails the acquisition, unless the position is already held. */
@@ -232,7 +235,7 @@ public final class QueuePosition {
         Optional<KeyValue> predecessor = queue.lastContender(entry.get(0));
         if (queue.countOlder(entry) == 0) {
             onFirst();
-        } else if (client.supportsExtensions() && !limit.isReached()) {
+        } else if (InternalClients.recipeRpc(client).supportsExtensions() && !limit.isReached()) {
             awaitTurn();
         } else if (predecessor.isPresent() && !limit.isReached()) {
             await(deletionOf(predecessor.get(), revision));
@@ -243,7 +246,7 @@ public final class QueuePosition {
 
     /** Lets a Pharos member wait. Otherwise, the position reads the queue and watches its predecessor. */
     private void awaitTurn() {
-        step(pause(client.awaitTurn(queue.membership(), key, revision)), failure -> {
+        step(pause(InternalClients.recipeRpc(client).awaitTurn(queue.membership(), key, revision)), failure -> {
             if (failure.isEmpty()) {
                 onFirst();
             } else if (failure.get() instanceof CallFailedException call && call.is(EtcdError.TOO_MANY_REQUESTS)) {
@@ -486,7 +489,7 @@ public final class QueuePosition {
                         client,
                         () -> "the downgrade of " + keys.get(0),
                         () -> !isLost() && !holdEnded.isDone(),
-                        () -> client.kv().async().send(deletion)))
+                        () -> InternalKv.send(client.kv().async(), deletion)))
                 .handle((result, failure) -> {
                     if (failure != null
                             || !result.value().succeeded()
@@ -535,7 +538,7 @@ public final class QueuePosition {
 
     private void tellHolder() {
         mustStop = true;
-        client.dispatcher().serialExecutor().execute(() -> {
+        InternalClients.dispatcher(client).serialExecutor().execute(() -> {
             lost.signal();
             isTold = true;
         });
@@ -636,7 +639,8 @@ public final class QueuePosition {
     }
 
     private boolean isLeaseAlive() {
-        return session().hasLease(lease.id()) && !lease.remaining().isZero();
+        return InternalSessions.hasLease(session(), lease.id())
+                && !lease.remaining().isZero();
     }
 
     /**
@@ -650,17 +654,16 @@ public final class QueuePosition {
                 && key.equals(keys.get(0))
                 && queue.kind() != Kind.ELECTION
                 && queue.admission().isEmpty()
-                && client.supportsExtensions();
+                && InternalClients.recipeRpc(client).supportsExtensions();
     }
 
     /** Completes with whether the key existed. An entry with an unknown outcome could otherwise recreate the keys. */
     private CompletableFuture<Boolean> delete() {
         return (revision == 0 ? fence.settle() : CompletableFuture.completedFuture(null))
                 .thenCompose(settled -> keys.size() == 1
-                        ? client.kv().async().send(Delete.key(key)).thenApply(result -> result.deleted() > 0)
-                        : client.kv()
-                                .async()
-                                .send(Txn.of(deletions()))
+                        ? InternalKv.send(client.kv().async(), Delete.key(key))
+                                .thenApply(result -> result.deleted() > 0)
+                        : InternalKv.send(client.kv().async(), Txn.of(deletions()))
                                 .thenApply(result -> hasDeleted(result, keys.indexOf(key))));
     }
 
@@ -668,7 +671,8 @@ public final class QueuePosition {
      * Lets the next contender begin before the deletion is committed. The member may decline, or a key may be missing.
      */
     private CompletableFuture<Boolean> handOver() {
-        return client.release(keys, revision)
+        return InternalClients.recipeRpc(client)
+                .release(keys, revision)
                 .exceptionallyCompose(failure -> CompletionCause.of(failure) instanceof CallFailedException call
                                 && call.isRejection()
                                 && call.outcome() == CallFailedException.Outcome.NOT_APPLIED

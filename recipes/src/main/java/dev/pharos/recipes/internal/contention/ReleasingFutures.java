@@ -2,7 +2,7 @@ package dev.pharos.recipes.internal.contention;
 
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
-import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.recipes.session.InternalSessions;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,7 +24,7 @@ public final class ReleasingFutures {
         CompletableFuture<T> mapped = new CompletableFuture<>();
         whenDone(future, (value, failure) -> {
             if (failure != null) {
-                mapped.completeExceptionally(SessionLostException.causeOf(failure));
+                mapped.completeExceptionally(InternalSessions.causeOf(failure));
                 return;
             }
             T result = mapper.apply(value);

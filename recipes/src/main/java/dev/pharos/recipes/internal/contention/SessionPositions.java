@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.ShutdownHook;
 import dev.pharos.client.lease.KeepAliveLease;
@@ -11,6 +12,7 @@ import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.internal.contention.ContenderQueue.Kind;
 import dev.pharos.recipes.internal.contention.QueuePosition.State;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionListener;
 import java.time.Duration;
@@ -98,7 +100,7 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
 
     /** Returns the positions of a session, which takes part in the shutdown of the JVM from now on. */
     public static SessionPositions of(Session session) {
-        return session.attachments().get(SessionPositions.class, () -> {
+        return InternalSessions.attachments(session).get(SessionPositions.class, () -> {
             SessionPositions created = new SessionPositions(session);
             if (!isManaged(session.client())) {
                 ShutdownHook.add(created);
@@ -109,23 +111,23 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
     }
 
     public static void disableShutdownHook(Client client) {
-        client.attachments().get(Managed.class, Managed::new);
+        InternalClients.attachments(client).get(Managed.class, Managed::new);
     }
 
     private static boolean isManaged(Client client) {
-        return client.attachments().find(Managed.class).isPresent();
+        return InternalClients.attachments(client).find(Managed.class).isPresent();
     }
 
     /** Returns the session that lives as long as a client, and opens it on first use. */
     public static Session sharedSession(Client client, Duration ttl) {
-        return client.attachments()
+        return InternalClients.attachments(client)
                 .get(SharedSession.class, () -> new SharedSession(Session.openRecovering(client, ttl)))
                 .session();
     }
 
     void add(QueuePosition position) {
         positions.add(position);
-        if (!session.hasLease(position.lease().id())) {
+        if (!InternalSessions.hasLease(session, position.lease().id())) {
             position.onLeaseLost("the lease had already ended");
         }
     }
@@ -195,7 +197,7 @@ public final class SessionPositions implements SessionListener, ShutdownHook.Par
     }
 
     private Executor executor() {
-        return session.client().dispatcher().serialExecutor();
+        return InternalClients.dispatcher(session.client()).serialExecutor();
     }
 
     @Override

@@ -5,6 +5,7 @@ import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.recipes.internal.retry.Timeouts;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.SessionLostException;
 import java.time.Duration;
 import java.util.Optional;
@@ -74,7 +75,7 @@ public final class WaitLimit {
             });
             throw interruption;
         } catch (SessionLostException lost) {
-            throw lost.rethrown();
+            throw InternalSessions.rethrown(lost);
         }
     }
 
@@ -91,7 +92,7 @@ public final class WaitLimit {
         try {
             return Futures.awaitUninterruptibly(start.apply(new WaitLimit(true, mayWait ? Long.MAX_VALUE : 0)));
         } catch (SessionLostException lost) {
-            throw lost.rethrown();
+            throw InternalSessions.rethrown(lost);
         }
     }
 

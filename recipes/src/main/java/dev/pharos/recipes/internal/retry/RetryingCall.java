@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
@@ -62,7 +63,7 @@ public final class RetryingCall<A> {
         RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
         return start(
                 failure -> failure.isTransient() && mayRetry.getAsBoolean()
-                        ? Optional.of(client.dispatcher().dispatch(backoff.afterFailure()))
+                        ? Optional.of(InternalClients.dispatcher(client).dispatch(backoff.afterFailure()))
                         : Optional.empty(),
                 request);
     }
@@ -76,7 +77,7 @@ public final class RetryingCall<A> {
             Supplier<String> description,
             BooleanSupplier mayRetry,
             Supplier<CompletableFuture<A>> request) {
-        BackgroundTasks.Task task = client.background().newTask(description);
+        BackgroundTasks.Task task = InternalClients.background(client).newTask(description);
         return start(
                         failure -> !failure.isClientClosed() && mayRetry.getAsBoolean()
                                 ? Optional.of(task.retryAfter(failure))

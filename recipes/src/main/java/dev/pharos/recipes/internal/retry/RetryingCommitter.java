@@ -5,9 +5,11 @@ import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.InternalKv;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
@@ -98,8 +100,8 @@ public final class RetryingCommitter {
                 .setFenceKey(ByteString.copyFromUtf8(WriteFence.permanentKey(client)))
                 .setTurnPrefix(turnPrefix.toByteString())
                 .build();
-        LongFunction<CompletableFuture<AddResponse>> call = revision ->
-                client.add(request.toBuilder().setFenceRevision(revision).build());
+        LongFunction<CompletableFuture<AddResponse>> call = revision -> InternalClients.recipeRpc(client)
+                .add(request.toBuilder().setFenceRevision(revision).build());
         return new NonIdempotentCommit<>(
                         Optional.of(token),
                         fence -> fence.call(WriteFence.NO_LEASE, call),
@@ -132,7 +134,9 @@ public final class RetryingCommitter {
      */
     public CompletableFuture<TxnResult> commitAtMostOnce(Txn txn) {
         return new NonIdempotentCommit<>(
-                        Optional.empty(), fence -> client.kv().async().send(txn), RetryingCommitter::appliedAt)
+                        Optional.empty(),
+                        fence -> InternalKv.send(client.kv().async(), txn),
+                        RetryingCommitter::appliedAt)
                 .start();
     }
 
@@ -186,7 +190,7 @@ public final class RetryingCommitter {
     private final class NonIdempotentCommit<R> {
         private static final Duration MAX_DELAY = Duration.ofMillis(500);
 
-        private final Executor executor = client.dispatcher().serialExecutor();
+        private final Executor executor = InternalClients.dispatcher(client).serialExecutor();
         private final Function<WriteFence, CompletableFuture<R>> request;
         private final LongFunction<CompletableFuture<R>> resultAt;
         private final Optional<IdempotencyToken> token;
@@ -224,7 +228,7 @@ public final class RetryingCommitter {
             if (response.isDone()) {
                 return;
             }
-            whenDone(client.dispatcher().dispatch(request.apply(fence)), (result, failure) -> {
+            whenDone(InternalClients.dispatcher(client).dispatch(request.apply(fence)), (result, failure) -> {
                 if (failure == null) {
                     response.complete(result);
                 } else {
@@ -252,7 +256,7 @@ public final class RetryingCommitter {
         /** Once the fence is settled, the token shows for certain whether the transaction was applied. */
         private void findToken() {
             whenDone(
-                    client.dispatcher()
+                    InternalClients.dispatcher(client)
                             .dispatch(fence.settle())
                             .thenCompose(settled -> token.orElseThrow().findRevision(client))
                             .thenCompose(revision -> revision.isPresent()

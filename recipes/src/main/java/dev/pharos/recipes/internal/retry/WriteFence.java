@@ -6,6 +6,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.InternalKv;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
@@ -196,7 +197,7 @@ public final class WriteFence {
     }
 
     private CompletableFuture<TxnResult> commit(Ticket ticket, Txn txn) {
-        return track(ticket, context.client.kv().async().send(txn)).thenApply(this::noteRevision);
+        return track(ticket, InternalKv.send(context.client.kv().async(), txn)).thenApply(this::noteRevision);
     }
 
     private TxnResult noteRevision(TxnResult result) {
@@ -243,10 +244,7 @@ public final class WriteFence {
 
         Put put = Put.of(ticket.key(), "");
         Txn advance = Txn.when(ticket.isValid()).then(ticket.lease() == NO_LEASE ? put : put.withLease(ticket.lease()));
-        return context.client
-                .kv()
-                .async()
-                .send(advance)
+        return InternalKv.send(context.client.kv().async(), advance)
                 .thenAccept(this::noteRevision)
                 .exceptionallyCompose(failure -> {
                     if (is(failure, EtcdError.LEASE_NOT_FOUND)) {

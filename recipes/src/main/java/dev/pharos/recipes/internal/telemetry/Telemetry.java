@@ -3,6 +3,7 @@ package dev.pharos.recipes.internal.telemetry;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.InternalClients;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.metrics.RecipeMeter;
 import dev.pharos.formats.internal.MessageEnvelope;
@@ -48,7 +49,7 @@ public record Telemetry(Client client, String name) {
 
     public Span start(Activity activity, Map<String, String> headers) {
         try {
-            Span span = client.attachments()
+            Span span = InternalClients.attachments(client)
                     .find(Tracer.class)
                     .map(tracer -> tracer.start(activity, name, headers))
                     .orElse(UNTRACED);

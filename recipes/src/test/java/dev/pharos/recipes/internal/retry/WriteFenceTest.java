@@ -13,6 +13,7 @@ import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.recipes.lock.DistributedLock;
+import dev.pharos.recipes.session.InternalSessions;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.resource.ResourceStack;
@@ -147,7 +148,8 @@ final class WriteFenceTest {
         Session session = open("root");
         long lease = session.leaseAsync().join().id();
         root.kv().put(Put.of("fences/lease-" + Long.toHexString(lease), ""));
-        CompletableFuture<?> written = session.newFence("fences/").send(lease, Txn.of(Put.of("a", "")));
+        CompletableFuture<?> written =
+                InternalSessions.newFence(session, "fences/").send(lease, Txn.of(Put.of("a", "")));
         written.join();
         assertThat(root.kv().get("a").orElseThrow().version()).isOne();
     }

@@ -38,7 +38,7 @@ class KeepAliveLeaseRaceTest {
 
             return new Race(
                     () -> lease.addListener(notified::set),
-                    () -> lease.reportLoss(LeaseLossReason.EXPIRED_OR_REVOKED),
+                    () -> InternalLeases.reportLoss(lease, LeaseLossReason.EXPIRED_OR_REVOKED),
                     () -> assertEquals(LeaseState.LOST, notified.get()));
         });
     }

@@ -1,6 +1,7 @@
 package dev.pharos.testkit.architecture;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.lang.annotation.Target;
@@ -40,10 +41,27 @@ public final class FrozenApi {
 
     /** Checks the public Java API of a module that has several top packages. */
     public static void checkJava(List<String> roots, String... unstable) throws IOException {
-        Stream<JavaClass> types = new ClassFileImporter()
+        List<JavaClass> types = new ClassFileImporter()
                 .withImportOption(location -> !location.contains("/test-classes/")).importPackages(roots).stream()
-                        .filter(type -> Stream.of(unstable).noneMatch(type.getName()::startsWith));
-        check(JAVA_API, signatures(types));
+                        .filter(type -> Stream.of(unstable).noneMatch(type.getName()::startsWith))
+                        .toList();
+        requireNoInternalMembers(types);
+        check(JAVA_API, signatures(types.stream()));
+    }
+
+    /** Code completion offers a public member, whatever its annotations say. */
+    private static void requireNoInternalMembers(List<JavaClass> types) {
+        List<String> marked = types.stream()
+                .filter(PublicSignatureRule::isApi)
+                .flatMap(type -> type.getMembers().stream())
+                .filter(PublicSignatureRule::isMarked)
+                .map(JavaMember::getFullName)
+                .toList();
+        if (!marked.isEmpty()) {
+            throw new AssertionError(
+                    "Stable types have internal members. Make them package-private, and add them to the accessor of their package, such as InternalClients.\n"
+                            + String.join("\n", marked));
+        }
     }
 
     /** Checks any API that can be written as independent lines. */

@@ -1,11 +1,12 @@
 package dev.pharos.spring.internal.connection;
 
+import dev.pharos.client.model.PharosException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
 /** The application can't start with its settings for Pharos. Spring Boot prints the message and the action. */
-public final class PharosStartupException extends RuntimeException {
+public final class PharosStartupException extends PharosException {
     private static final long serialVersionUID = 1;
 
     private final String action;

@@ -3,6 +3,7 @@ package dev.pharos.spring.internal.discovery;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.InternalDiscovery;
 import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.model.DiscoveryException;
@@ -137,7 +138,7 @@ public final class PharosDiscoveryClient
 
     private synchronized ServiceCatalog catalog() {
         if (catalog == null) {
-            catalog = discovery.catalog();
+            catalog = InternalDiscovery.catalog(discovery);
             Subscription unused = catalog.addListener(update -> publishHeartbeat());
         }
         return catalog;

@@ -7,6 +7,7 @@ import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.formats.registry.InstanceOverride;
+import dev.pharos.formats.registry.InternalRegistryKeys;
 import dev.pharos.formats.registry.MalformedValueException;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.kvstore.model.EncodedKeyValue;
@@ -100,7 +101,7 @@ final class RegistryReader {
     }
 
     boolean hasInstances(String service) {
-        String fences = DiscoveryKeys.fencePrefix(layout.typePrefix(service, KeyType.INSTANCE));
+        String fences = InternalRegistryKeys.fencePrefix(layout.typePrefix(service, KeyType.INSTANCE));
         return keys.count(rangeOf(service, KeyType.INSTANCE)).orElse(Long.MAX_VALUE)
                 > keys.count(KeyRange.prefix(Bytes.fromUtf8(fences))).orElse(0);
     }

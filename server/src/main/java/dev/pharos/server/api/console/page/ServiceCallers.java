@@ -1,8 +1,8 @@
 package dev.pharos.server.api.console.page;
 
 import dev.pharos.formats.internal.ConsumerAck;
-import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.InternalRegistryKeys;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.runtime.text.JsonBuilder;
@@ -56,7 +56,7 @@ final class ServiceCallers {
         String prefix = registry.layout().consumerAckPrefix(service);
         KeyRange acks = KeyRange.prefix(Bytes.fromUtf8(prefix));
         request.keys().scan(acks, pair -> {
-            if (!DiscoveryKeys.isFenceKey(pair.key())) {
+            if (!InternalRegistryKeys.isFenceKey(pair.key())) {
                 add(pair.key().toUtf8().substring(prefix.length()), pair.value());
             }
             return !request.keys().isOutOfTime();

@@ -4,6 +4,7 @@ import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.formats.registry.InstanceOverride;
 import dev.pharos.formats.registry.InstanceStatus;
+import dev.pharos.formats.registry.InternalRegistryKeys;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.runtime.text.JsonBuilder;
@@ -235,7 +236,7 @@ final class ServicesPage {
 
     /** Returns the key with which the viewer can retire the service, if it is permitted to. */
     private Optional<String> retirementKey() {
-        return Optional.of(Bytes.fromUtf8(registry.layout().retirementKey(service)))
+        return Optional.of(Bytes.fromUtf8(InternalRegistryKeys.retirementKey(registry.layout(), service)))
                 .filter(request.viewer()::mayWrite)
                 .map(request::show);
     }

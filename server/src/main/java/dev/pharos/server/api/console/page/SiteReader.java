@@ -1,8 +1,9 @@
 package dev.pharos.server.api.console.page;
 
+import dev.pharos.formats.internal.SiteDivision;
+import dev.pharos.formats.internal.SiteDivision.Site;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.FailoverPolicy;
-import dev.pharos.formats.registry.FailoverPolicy.Site;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.ServiceSettings;
@@ -63,7 +64,7 @@ final class SiteReader {
         List<Site> sites = policyOf(service).order().stream()
                 .map(site -> read(site, service))
                 .toList();
-        return FailoverPolicy.divide(sites, Site::preferredCapacity).shares();
+        return SiteDivision.divide(sites, Site::preferredCapacity).shares();
     }
 
     private Site read(String site, String service) {
