@@ -1,7 +1,5 @@
 package dev.pharos.cli;
 
-import dev.pharos.client.kv.Delete;
-import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -9,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
+import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.discovery.DiscoveryClient;
@@ -32,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -159,7 +159,8 @@ final class IncidentsTest {
         var unused = repeat(20, rejections, () -> {
             attempts.release();
             // Overwriting one key would only shorten the history.
-reports.kv().put("jobs/state/" + UUID.randomUUID(), value); });
+            reports.kv().put("jobs/state/" + UUID.randomUUID(), value);
+        });
 
         JsonObject problem = awaitProblem("PharosStoreFilling", "store-filling");
         assertThat(problem.get("cause").getAsString()).contains("user reports", "prefix jobs/state");
@@ -171,7 +172,7 @@ reports.kv().put("jobs/state/" + UUID.randomUUID(), value); });
         obey(problem, "pharos quota set user reports --bytes-per-second");
         Client root = site.connect("root", 1);
         root.kv().delete(Delete.prefix("jobs/"));
-root.kv().compact(root.kv().put("a", "").revision());
+        root.kv().compact(root.kv().put("a", "").revision());
 
         awaitEnd("PharosStoreFilling");
         awaitEnd("PharosStoreNearlyFull");
