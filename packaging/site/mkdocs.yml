@@ -97,6 +97,7 @@ nav:
       - operate/backup.md
       - operate/recovery.md
       - operate/sites.md
+      - operate/migrate-etcd.md
   - Reference:
       - reference/guarantees.md
       - reference/performance.md
@@ -107,6 +108,11 @@ nav:
       - reference/commands.md
       - reference/configuration.md
       - reference/permissions.md
+      - reference/connection-flags.md
+      - reference/threat-model.md
+      - reference/audit-log.md
+      - reference/member-resources.md
+      - reference/monitoring.md
       - reference/metrics.md
       - reference/etcdctl.md
       - reference/compatibility.md
@@ -119,6 +125,7 @@ nav:
       - internals/raft.md
       - internals/console-code.md
       - internals/testing.md
+      - internals/failpoints.md
       - internals/style.md
       - internals/dependencies.md
       - internals/releasing.md

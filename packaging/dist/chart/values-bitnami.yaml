@@ -1,5 +1,5 @@
 # Takes over a release of Bitnami's etcd chart with "helm upgrade", while clients keep running. Read "Move from Bitnami's
-# chart" in docs/operate/kubernetes.md first.
+# chart" in docs/operate/migrate-etcd.md first.
 
 # Keep Bitnami's names and labels, because the name and the selector of a StatefulSet are immutable.
 nameOverride: etcd

@@ -20,7 +20,7 @@ final class Runbook {
         StringBuilder block = new StringBuilder();
         boolean isInside = false;
         List<String> lines = new ArrayList<>();
-        for (String page : List.of("operations.md", "backup.md", "recovery.md")) {
+        for (String page : List.of("operations.md", "migrate-etcd.md", "backup.md", "recovery.md")) {
             lines.addAll(Files.readAllLines(FOLDER.resolve(page)));
         }
         for (String line : lines) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of the runbooks in {@code docs/operate/operations.md}, and checks the results. */
+/** Runs the commands of the runbooks in {@code docs/operate}, and checks the results. */
 @Timeout(600)
 @Tag("long")
 class RunbookTest {
