@@ -40,6 +40,8 @@ test server. [The Java API](java-api.md) says where to begin and what is stable.
 def on_files(files, config):
     install_product()
     pages = {"commands": commands(), "metrics": metrics(), "spring-properties": spring_properties(), "javadoc": JAVADOC}
+    # The generated page replaces the page in the repository, which lacks the types of the properties.
+    files.remove(files.get_file_from_path("reference/spring-properties.md"))
     for name, text in pages.items():
         files.append(File.generated(config, f"reference/{name}.md", content=text))
     return files

@@ -105,6 +105,12 @@ nav:
       - reference/versions.md
       - Javadoc: reference/javadoc.md
       - reference/spring-properties.md
+      - reference/client.md
+      - reference/key-layouts.md
+      - reference/agent.md
+      - reference/consul-api.md
+      - reference/eureka-api.md
+      - reference/haproxy-template.md
       - reference/commands.md
       - reference/configuration.md
       - reference/permissions.md

@@ -23,8 +23,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The functions and filters for templates, in addition to those of the engine. {@code docs/use/haproxy.md} describes
- * them.
+ * The functions and filters for templates, in addition to those of the engine.
+ * {@code docs/reference/haproxy-template.md} describes them.
  */
 final class TemplateExtension extends AbstractExtension {
     private static final Gson JSON = new GsonBuilder()

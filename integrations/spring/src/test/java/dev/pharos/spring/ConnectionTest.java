@@ -70,7 +70,7 @@ class ConnectionTest extends ApplicationFixture {
 
     @Test
     void every_property_has_a_description_for_editors_and_is_documented() throws IOException {
-        String documentation = Files.readString(Path.of("../../docs/use/spring.md"));
+        String documentation = Files.readString(Path.of("../../docs/reference/spring-properties.md"));
         Path metadata = Path.of("target/classes/META-INF/spring-configuration-metadata.json");
         List<String> names = new ArrayList<>();
         JsonMapper.shared().readTree(metadata).get("properties").forEach(property -> {
