@@ -35,7 +35,7 @@ groups:
           up == 0 and on (job, instance) (
             last_over_time(pharos_build_info[7d])
             or on (job, instance) last_over_time(pharos_agent_rejections[7d])
-            or on (job, instance) last_over_time(haproxy_template_well[7d]))
+            or on (job, instance) last_over_time(haproxy_template_healthy[7d]))
         for: 3m
         labels: {severity: critical}
         annotations:
@@ -286,7 +286,7 @@ groups:
   - name: pharos-registry
     rules:
       - alert: PharosServiceUnavailable
-        expr: max by (job, folder, service) (pharos_registry_reachable_instances) == 0
+        expr: max by (job, registry, service) (pharos_registry_reachable_instances) == 0
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -295,8 +295,8 @@ groups:
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosserviceunavailable
       - alert: PharosServiceInOtherSite
         expr: |
-          max by (job, folder, service) (pharos_registry_available_instances) == 0
-          and max by (job, folder, service) (pharos_registry_reachable_instances) > 0
+          max by (job, registry, service) (pharos_registry_available_instances) == 0
+          and max by (job, registry, service) (pharos_registry_reachable_instances) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -304,7 +304,7 @@ groups:
           description: "No instance in this site accepts calls, so callers have failed over. Run: pharos sites list"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosserviceinothersite
       - alert: PharosInstancesExpire
-        expr: max by (job, folder, service) (increase(pharos_registry_expiries_total[10m])) > 5
+        expr: max by (job, registry, service) (increase(pharos_registry_expiries_total[10m])) > 5
         labels: {severity: warning}
         annotations:
           summary: "Instances of {{ $labels.service }} keep expiring"
@@ -337,7 +337,7 @@ groups:
           description: "On its machine, run: pharos doctor --agent 127.0.0.1:23780"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosagentdefinitionproblem
       - alert: PharosProxyBehind
-        expr: haproxy_template_well == 0
+        expr: haproxy_template_healthy == 0
         for: 2m
         labels: {severity: warning}
         annotations:

@@ -10,7 +10,7 @@ selectorLabels:
 persistence:
   size: 8Gi
   mountPath: /bitnami/etcd
-  folder: pharos
+  directory: pharos
 
 # The cluster already exists, so no pod may bootstrap a new cluster.
 clusterState: existing

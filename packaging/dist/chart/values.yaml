@@ -35,7 +35,7 @@ persistence:
   storageClass: ""
   mountPath: /var/lib/pharos
   # The data directory, relative to mountPath.
-  folder: data
+  directory: data
 
 # The heap is 384 MiB unless you set PHAROS_HEAP in env. Allow about 500 MiB of memory in addition to the heap.
 resources:

@@ -23,7 +23,7 @@ tests:
   - interval: 30s
     input_series:
       - {series: 'up{job="p",instance="a"}', values: 1x4 0 1x4 0x20}
-      - {series: 'haproxy_template_well{job="p",instance="a"}', values: 1x9}
+      - {series: 'haproxy_template_healthy{job="p",instance="a"}', values: 1x9}
     promql_expr_test:
       - {expr: *fired, eval_time: 4m30s, exp_samples: []}
       - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="PharosTargetDown"}', value: 1}]}
@@ -199,7 +199,7 @@ tests:
       - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="PharosAgentDefinitionProblem"}', value: 1}]}
   - interval: 30s
     input_series:
-      - {series: 'haproxy_template_well{job="p",instance="a"}', values: 1x4 0 1x4 0x20}
+      - {series: 'haproxy_template_healthy{job="p",instance="a"}', values: 1x4 0 1x4 0x20}
     promql_expr_test:
       - {expr: *fired, eval_time: 4m30s, exp_samples: []}
       - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="PharosProxyBehind"}', value: 1}]}

@@ -54,7 +54,7 @@ spec:
           command: {{ include "pharos.script" (dict "root" . "script" "restore") }}
           resources: {{ toJson .Values.resources }}
           env:
-            - {name: DATA, value: "{{ .Values.persistence.mountPath }}/{{ .Values.persistence.folder }}"}
+            - {name: DATA, value: "{{ .Values.persistence.mountPath }}/{{ .Values.persistence.directory }}"}
             - {name: FIRST_MEMBER, value: "{{ $name }}-0={{ include "pharos.peerScheme" . }}://{{ $name }}-0.{{ include "pharos.domain" . }}:2380"}
             - {name: RESTORE_ID, value: {{ $restore.id | quote }}}
             - {name: MOMENT, value: {{ $restore.to | default "" | quote }}}

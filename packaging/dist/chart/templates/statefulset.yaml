@@ -11,7 +11,7 @@ envFrom:
       optional: true
 env:
   - {name: PHAROS_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-  - {name: PHAROS_DATA_DIR, value: "{{ .Values.persistence.mountPath }}/{{ .Values.persistence.folder }}"}
+  - {name: PHAROS_DATA_DIR, value: "{{ .Values.persistence.mountPath }}/{{ .Values.persistence.directory }}"}
   - {name: PHAROS_AUTO_JOIN, value: "true"}
   - {name: PHAROS_LISTEN_CLIENT_URLS, value: "{{ $client }}://0.0.0.0:2379"}
   - {name: PHAROS_LISTEN_PEER_URLS, value: "{{ $peer }}://0.0.0.0:2380"}

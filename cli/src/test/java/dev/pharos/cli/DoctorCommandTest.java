@@ -143,12 +143,12 @@ final class DoctorCommandTest {
             assertThat(site.problems()).isEmpty();
 
             kv.put("discovery/orders/instances/a", instance);
-            awaitMetric(site, "pharos_registry_reachable_instances{folder=\"discovery\",service=\"orders\"} 2");
+            awaitMetric(site, "pharos_registry_reachable_instances{registry=\"discovery\",service=\"orders\"} 2");
             kv.delete("discovery/orders/instances/a");
             assertThat(site.run("doctor").out())
                     .startsWith("WARNING   Only another site serves orders: far\n")
                     .endsWith("1 problem.\n");
-            awaitMetric(site, "pharos_registry_reachable_instances{folder=\"discovery\",service=\"orders\"} 1");
+            awaitMetric(site, "pharos_registry_reachable_instances{registry=\"discovery\",service=\"orders\"} 1");
 
             kv.put("discovery/orders/settings", "{failover:far,site-drained:'true'}");
             kv.put("discovery/orders/instances/a", instance);
@@ -164,10 +164,10 @@ final class DoctorCommandTest {
             assertThat(site.run("doctor").out())
                     .startsWith("CRITICAL  No site has an instance of orders")
                     .endsWith("1 problem.\n");
-            awaitMetric(site, "pharos_registry_reachable_instances{folder=\"discovery\",service=\"orders\"} 0");
+            awaitMetric(site, "pharos_registry_reachable_instances{registry=\"discovery\",service=\"orders\"} 0");
             site.member(1).stop();
             site.member(1).start();
-            awaitMetric(site, "pharos_registry_reachable_instances{folder=\"discovery\",service=\"orders\"} 0");
+            awaitMetric(site, "pharos_registry_reachable_instances{registry=\"discovery\",service=\"orders\"} 0");
             site.succeed("services retire orders");
             assertThat(site.problems()).isEmpty();
             awaitMetric(site, "pharos_top_tenants{measure=\"writes_1m\",tenant=\"address 127.0.0.1\"}");

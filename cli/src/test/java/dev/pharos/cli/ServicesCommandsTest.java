@@ -200,13 +200,13 @@ final class ServicesCommandsTest {
         client.kv().put("discovery.consumers/orders/1", "57 preserving");
         client.kv().put("discovery.consumers/orders/2", "57");
         client.kv().put("discovery.consumers/gone/1", "57 preserving");
-        String held = " of 2 consumers retain instances that the registry has lost\n";
+        String held = " of 2 consumers preserve instances that the registry has lost\n";
         assertThat(run("list", "orders").err()).isEqualTo("orders: 1" + held);
         assertThat(runSuccessfully("show", "orders")).contains("consumers  2; 1" + held);
         assertThat(run("show", "orders", "x").err())
                 .endsWith("known instances: a, b; 1" + held.stripTrailing() + "; drain those with --ahead\n");
         assertThat(run("list", "gone").err())
-                .contains("Error: the registry has no service gone;", "; 1 of 1 consumers retain");
+                .contains("Error: the registry has no service gone;", "; 1 of 1 consumers preserve");
         client.kv().delete(Delete.prefix("discovery.consumers/"));
     }
 

@@ -170,7 +170,7 @@ public final class GuardedView {
         return age.compareTo(STALE_AFTER) > 0 || !catalog.isReady() ? age : Duration.ZERO;
     }
 
-    /** Returns the keys behind the view, without overrides, failover and held instances. */
+    /** Returns the keys behind the view, without overrides, failover and preserved instances. */
     public PrefixSnapshot keys() {
         return catalog.rawSnapshot();
     }

@@ -263,10 +263,12 @@ final class SelfPreservation {
         Predicate<LostInstance> isLast = hasLosses() && needsLastInstances(current)
                 ? loss -> loss.mayBeLast && (!loss.isEvaluated || isPreserved(loss))
                 : loss -> false;
-        boolean isHeld = isMassLoss(current);
+        boolean isMassLoss = isMassLoss(current);
         List.copyOf(losses.values()).stream()
                 .filter(loss -> nowNanos - loss.lostAtNanos
-                        > (isHeld || isLast.test(loss) ? current.holdTime().toNanos() : window))
+                        > (isMassLoss || isLast.test(loss)
+                                ? current.maxDuration().toNanos()
+                                : window))
                 .forEach(loss -> discard(loss.instance.id()));
         long remaining = losses.values().stream().mapToLong(loss -> loss.bytes).sum();
         memory.release(lostBytes - remaining);

@@ -13,9 +13,9 @@ import java.time.Duration;
  * @param toleratedLosses the number of lost instances that never counts as too many
  * @param window the period over which losses are counted. The window is extended if the TTLs are so long that the
  *     leases of instances that were disconnected together expire further apart
- * @param holdTime the maximum time for which lost instances are kept
+ * @param maxDuration the maximum time for which lost instances are kept
  */
-public record SelfPreservationOptions(double maxLostShare, int toleratedLosses, Duration window, Duration holdTime) {
+public record SelfPreservationOptions(double maxLostShare, int toleratedLosses, Duration window, Duration maxDuration) {
     private static final SelfPreservationOptions DEFAULT =
             new SelfPreservationOptions(0.5, 1, Duration.ofSeconds(30), Duration.ofMinutes(10));
     private static final SelfPreservationOptions DISABLED =
@@ -37,10 +37,10 @@ public record SelfPreservationOptions(double maxLostShare, int toleratedLosses, 
         if (!(maxLostShare >= 0 && maxLostShare <= 1)
                 || toleratedLosses < 0
                 || window.isNegative()
-                || holdTime.isNegative()) {
+                || maxDuration.isNegative()) {
             throw new IllegalArgumentException(
                     "maxLostShare must be between 0 and 1, and the other values must not be negative: " + maxLostShare
-                            + ", " + toleratedLosses + ", " + window + ", " + holdTime);
+                            + ", " + toleratedLosses + ", " + window + ", " + maxDuration);
         }
     }
 
@@ -53,7 +53,7 @@ public record SelfPreservationOptions(double maxLostShare, int toleratedLosses, 
         try {
             return setting.isEmpty()
                     ? this
-                    : new SelfPreservationOptions(Double.parseDouble(setting), toleratedLosses, window, holdTime);
+                    : new SelfPreservationOptions(Double.parseDouble(setting), toleratedLosses, window, maxDuration);
         } catch (IllegalArgumentException malformed) {
             return this;
         }

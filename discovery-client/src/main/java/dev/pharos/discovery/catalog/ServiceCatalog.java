@@ -168,7 +168,7 @@ public final class ServiceCatalog implements AutoCloseable {
         this.options = options;
         this.cache = keySpace.openCache(client);
         this.callbacks = InternalClients.dispatcher(client).serialExecutor();
-        this.isCacheOutdated = cache.age().compareTo(options.holdTime()) > 0;
+        this.isCacheOutdated = cache.age().compareTo(options.maxDuration()) > 0;
         synchronized (this) {
             this.sites = overlay.apply(this);
             InitialState state = cache.addListenerAndGetState(this::apply);

@@ -160,14 +160,14 @@ final class SiteFailover implements SiteOverlay {
         for (int i = 0; i < factors.length; i++) {
             Site site = sites.get(i);
             boolean isLocal = site.name().equals(SiteShare.LOCAL);
-            if (isLocal ? factors[i] == 1 && site.held().isEmpty() : factors[i] == 0) {
+            if (isLocal ? factors[i] == 1 && site.preserved().isEmpty() : factors[i] == 0) {
                 continue;
             }
             for (ServiceInstance stored : site.instances()) {
                 double weight = stored.weight() * factors[i];
                 ServiceInstance instance = stored.withId(isLocal ? stored.id() : stored.id() + "@" + site.name())
                         .withWeight((int) Math.ceil(Math.min(weight, Math.max(MAX_WEIGHT, stored.weight()))));
-                if (!site.held().contains(stored.id())) {
+                if (!site.preserved().contains(stored.id())) {
                     merged = merged.with(instance);
                 } else {
                     merged = division.isCovered() ? merged.without(instance.id()) : merged.withPreserved(instance);
@@ -189,7 +189,7 @@ final class SiteFailover implements SiteOverlay {
             Site site = sites.get(i);
             List<ServiceInstance> called = site.instances().stream()
                     .filter(one -> one.isAvailable()
-                            && !(division.isCovered() && site.held().contains(one.id())))
+                            && !(division.isCovered() && site.preserved().contains(one.id())))
                     .toList();
             if (factors[i] > 0) {
                 factors[i] /= called.stream()

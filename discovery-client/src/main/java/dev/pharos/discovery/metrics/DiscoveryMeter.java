@@ -13,7 +13,7 @@ public enum DiscoveryMeter {
     /** Ejections of failing or slow instances (outlier detection). */
     EJECTIONS("ejections", Type.COUNTER),
     /** Lost instances that self-preservation kept. */
-    PRESERVED("losses.held", Type.COUNTER),
+    PRESERVED("losses.preserved", Type.COUNTER),
     /** Registrations that aren't visible yet, or have no port. */
     PENDING("registrations.pending", Type.GAUGE),
     /** Registrations that are visible to consumers. */

@@ -27,7 +27,7 @@ final class ServiceMeters implements DiscoveryMetrics {
         AGE("age", "seconds"),
         INSTANCES("instances", "instances"),
         AVAILABLE("instances.available", "instances"),
-        PRESERVED("instances.held", "instances");
+        PRESERVED("instances.preserved", "instances");
 
         final String metricName;
         final String unit;

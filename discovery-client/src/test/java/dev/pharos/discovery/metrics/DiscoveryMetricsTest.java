@@ -103,12 +103,12 @@ final class DiscoveryMetricsTest {
             });
             client.kv().delete(Delete.prefix("discovery/lost/instances/"));
             SnapshotWaiter.awaitSnapshot(view, snapshot -> snapshot.preserved().size() == 4);
-            assertThat(registry.get("pharos.discovery.losses.held")
+            assertThat(registry.get("pharos.discovery.losses.preserved")
                             .tag("service", "lost")
                             .functionCounter()
                             .count())
                     .isEqualTo(4);
-            assertThat(registry.get("pharos.discovery.instances.held")
+            assertThat(registry.get("pharos.discovery.instances.preserved")
                             .tag("service", "lost")
                             .gauge()
                             .value())

@@ -291,7 +291,7 @@ public final class HaproxyTemplateCommands {
                                 + " seconds ago; haproxy-template is probably no longer running");
                 return 1;
             }
-            return report.get().contains("\"well\": true") ? 0 : 1;
+            return report.get().contains("\"healthy\": true") ? 0 : 1;
         }
     }
 

@@ -39,13 +39,13 @@ final class RegistryOptions {
             paramLabel = "DURATION",
             defaultValue = "10m",
             description = "how long lost instances are kept at most (default: ${DEFAULT-VALUE})")
-    Duration holdTime = SelfPreservationOptions.defaults().holdTime();
+    Duration maxDuration = SelfPreservationOptions.defaults().maxDuration();
 
     RegistrySourceOptions source(RegistryCacheFiles cacheFiles) {
         SelfPreservationOptions usual = SelfPreservationOptions.defaults();
         return new RegistrySourceOptions(
                 new DiscoveryKeys(registryPrefix),
-                new SelfPreservationOptions(maxLoss, usual.toleratedLosses(), usual.window(), holdTime),
+                new SelfPreservationOptions(maxLoss, usual.toleratedLosses(), usual.window(), maxDuration),
                 cacheFiles,
                 Optional.ofNullable(clusterPort).map(port -> new RegistryClusterService("cluster", port)));
     }

@@ -18,7 +18,7 @@ import java.util.Optional;
  * <pre>
  *   generations/   the files that were applied, for a rollback
  *   rejected/      files that a check rejected, with its output
- *   registry/      the last state of the registry, and the instances that are retained
+ *   registry/      the last state of the registry, and the instances that are preserved
  *   pinned         the number of the generation that stays in effect regardless of the registry
  *   status.json    the status, for people and tools
  *   lock           held while files change

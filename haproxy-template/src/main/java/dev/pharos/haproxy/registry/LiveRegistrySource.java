@@ -59,7 +59,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     /** When services were last seen with nothing but crashed instances. */
     private final Map<String, Long> crashedAt = new HashMap<>();
 
-    private final RetainedInstancesFile instancesFile;
+    private final PreservedInstancesFile instancesFile;
     private final ClaimHistory claims;
     private final HostResolver resolver;
     private final SortedMap<String, PlainKeyCache> prefixes = new TreeMap<>();
@@ -80,11 +80,13 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
                 options.keys(),
                 options.keys().rootPrefix(),
                 new ServiceCatalog.Options(
-                        options.guard(), Optional.of(options.cacheFiles().services()), memoryPlan.registry()));
+                        options.selfPreservation(),
+                        Optional.of(options.cacheFiles().services()),
+                        memoryPlan.registry()));
         this.claims = new ClaimHistory(client, options.keys(), options.cacheFiles(), whenChanged);
         this.resolver =
                 new HostResolver(HostResolver::askSystem, options.cacheFiles().hosts(), whenChanged);
-        this.instancesFile = new RetainedInstancesFile(options.cacheFiles().kept());
+        this.instancesFile = new PreservedInstancesFile(options.cacheFiles().preserved());
         instancesFile
                 .all()
                 .forEach((name, lost) ->
@@ -197,7 +199,8 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         crashedAt.keySet().removeAll(services.keySet());
         crashedAt
                 .values()
-                .removeIf(time -> now - time > options.guard().holdTime().toNanos());
+                .removeIf(time ->
+                        now - time > options.selfPreservation().maxDuration().toNanos());
         services.forEach((name, service) -> {
             if (service.size() > 0
                     && service.instances().stream().allMatch(one -> Presence.of(one) == Presence.CRASHED)) {
@@ -226,12 +229,12 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     /**
      * Options for {@link LiveRegistrySource}: what it reads, and how it protects services against losses.
      *
-     * @param guard the self-preservation of the catalog
+     * @param selfPreservation the self-preservation of the catalog
      * @param cluster how to offer the members of the registry's own cluster as a service; empty if they aren't one
      */
     public record RegistrySourceOptions(
             DiscoveryKeys keys,
-            SelfPreservationOptions guard,
+            SelfPreservationOptions selfPreservation,
 
             RegistryCacheFiles cacheFiles,
             Optional<RegistryClusterService> cluster) {}

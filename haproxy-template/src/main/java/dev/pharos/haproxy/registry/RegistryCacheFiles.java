@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 public record RegistryCacheFiles(Path directory) {
     private static final String SERVICES = "all.services";
-    private static final String KEPT = "kept.json";
+    private static final String PRESERVED = "preserved.json";
     private static final String HOSTS = "hosts.json";
     private static final String KEYS = ".keys";
 
@@ -23,8 +23,8 @@ public record RegistryCacheFiles(Path directory) {
         return directory.resolve(SERVICES);
     }
 
-    Path kept() {
-        return directory.resolve(KEPT);
+    Path preserved() {
+        return directory.resolve(PRESERVED);
     }
 
     Path hosts() {
@@ -49,7 +49,7 @@ public record RegistryCacheFiles(Path directory) {
     private List<Path> complete() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(Files::isReadable)
-                    .filter(file -> Stream.of(SERVICES, KEPT, HOSTS, KEYS)
+                    .filter(file -> Stream.of(SERVICES, PRESERVED, HOSTS, KEYS)
                             .anyMatch(end -> file.toString().endsWith(end)))
                     .toList();
         }

@@ -144,7 +144,7 @@ public final class TemplateRenderer {
         Map<String, Object> variables = new HashMap<>();
         variables.put("options", options);
         variables.put("revision", snapshot.revision());
-        variables.put("folder", String.valueOf(template.target().getParent()));
+        variables.put("directory", String.valueOf(template.target().getParent()));
         functions.setTemplate(template);
         StringWriter text = new StringWriter();
         try {

@@ -20,7 +20,7 @@ public final class StatusPages {
     public StatusPages(Supplier<StatusReport> reports, ToolMetrics metrics) {
         this.reports = reports;
         this.metrics = metrics;
-        add("well", "1 if the whole state of the registry is in effect.", report -> report.isHealthy() ? 1 : 0);
+        add("healthy", "1 if the whole state of the registry is in effect.", report -> report.isHealthy() ? 1 : 0);
         add(
                 "registry_age_seconds",
                 "Upper bound on the age of the data from the registry.",

@@ -66,7 +66,7 @@ public record StatusReport(
         JsonBuilder counts = new JsonBuilder();
         state.counts().forEach((event, count) -> counts.with(event.name().toLowerCase(Locale.ROOT), count));
         return JSON.toJson(object("at", at.toString())
-                .with("well", isHealthy())
+                .with("healthy", isHealthy())
                 .with("trouble", problem.map(Problem::text))
                 .with("troubleSince", problem.map(Problem::since).map(Instant::toString))
                 .with("registryAgeSeconds", registryAge.toMillis() / 1000.0)

@@ -98,7 +98,7 @@ final class FirstStepsTest {
             process.awaitStatus(
                     "frontend notice needs 127.0.0.1:" + port + ", but HAProxy cannot listen on the address");
             taken.close();
-            process.awaitStatus("\"well\": true");
+            process.awaitStatus("\"healthy\": true");
             // A service that is registered later is reachable, too.
             Registration shop = discovery.register(RegistrationRequest.of("shop")
                     .withId("a")

@@ -383,7 +383,7 @@ final class FollowTest {
 
             Files.writeString(template, TEMPLATE + "{% block more %}\nbackend nonsense\n{% endblock %}\n");
             process.awaitServers(service, Set.of("a", "b"));
-            process.awaitStatus("\"well\": true");
+            process.awaitStatus("\"healthy\": true");
             second.close();
             assertThat(traffic.failures()).isEmpty();
             assertThat(first.instance().id()).isEqualTo("a");
@@ -422,7 +422,7 @@ final class FollowTest {
             process.awaitStatus("\"pinnedTo\"");
             assertThat(process.command("resume")).endsWith("ended with 0");
             process.awaitServers(service, Set.of("a"));
-            process.awaitStatus("\"well\": true");
+            process.awaitStatus("\"healthy\": true");
             assertThat(process.command("status")).endsWith("ended with 0");
         }
     }

@@ -116,7 +116,7 @@ final class TenantsTest {
                 TemplateProcess proxy = TemplateProcess.start(own.resolve("home"), full.endpoint(), "--publish=lb-1")) {
             proxy.awaitStatus("the registry rejects requests for --publish");
 
-            assertThat(proxy.status()).contains("\"well\": false", "space exceeded");
+            assertThat(proxy.status()).contains("\"healthy\": false", "space exceeded");
             proxy.awaitLog("the lease of a session is failing");
         }
     }

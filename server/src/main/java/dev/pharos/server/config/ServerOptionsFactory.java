@@ -186,7 +186,7 @@ record ServerOptionsFactory(OptionValues values, AdvertisedAddresses addresses, 
                         values.isTrue("enable-grpc-gateway") && !values.isTrue("console-read-only"),
                         values.isTrue("enable-prometheus-sd")),
                 values.text("metrics").equals("extensive") ? MetricsDetail.EXTENSIVE : MetricsDetail.BASIC,
-                values.names("metrics-registry-folders").stream()
+                values.names("metrics-registry-prefixes").stream()
                         .map(prefix -> prefix.replaceFirst("/+$", ""))
                         .filter(prefix -> !prefix.isEmpty())
                         .distinct()

@@ -117,7 +117,7 @@ final class ServiceFlags {
                 flag("warning-unary-request-duration", DURATION, "300ms", "Log requests that take longer than this."),
                 flag("warning-apply-duration", DURATION, "100ms", "Warn if applying an entry takes longer than this."),
                 flag("metrics", TEXT, "basic", "Level of detail of the metrics: basic or extensive."),
-                flag("metrics-registry-folders", TEXT, "discovery", "Registry prefixes to export metrics for."),
+                flag("metrics-registry-prefixes", TEXT, "discovery", "Registry prefixes to export metrics for."),
                 flag("enable-pprof", BOOL, "false", "Serve Go's profiling data.")
                         .withNoEffect("Pharos runs on the JVM; use the JDK's profiling tools"),
                 flag("enable-distributed-tracing", BOOL, "false", "Export distributed traces.")

@@ -169,7 +169,7 @@ public final class CauseAnalysis {
                 ? row -> amount.applyAsDouble(row) * (double) row.get(Measure.WRITES)
                 : amount;
         Optional<Suspect> topLevel =
-                heaviest("prefix", ClusterUsage.prefixes(table, List.of(Dimension.FOLDER)), ofPrefix);
+                heaviest("prefix", ClusterUsage.prefixes(table, List.of(Dimension.TOP_PREFIX)), ofPrefix);
         ToDoubleFunction<Usage> share =
                 cause.measure() == Measure.WATCHES ? row -> (double) row.get(Measure.WRITES) : amount;
         double ofTopLevel = topLevel.map(one -> share.applyAsDouble(one.row())).orElse(0.0);

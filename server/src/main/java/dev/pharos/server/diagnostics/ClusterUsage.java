@@ -197,7 +197,7 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
         sum.table().addAll(sizes);
         AuthState auth = member.auth();
         if (auth.isEnabled()) {
-            Map<KeyRange, Long> topLevel = historyOf(sizes, Dimension.FOLDER);
+            Map<KeyRange, Long> topLevel = historyOf(sizes, Dimension.TOP_PREFIX);
             Map<KeyRange, Long> parts = historyOf(sizes, Dimension.PART);
             for (String user : auth.userNames()) {
                 Usage row = new Usage();

@@ -88,7 +88,7 @@ class FlagTableTest {
                         "local-snapshot-interval",
                         "reject-empty-passwords",
                         "auto-maintenance",
-                        "metrics-registry-folders",
+                        "metrics-registry-prefixes",
                         "discovery-password-file",
                         "port-offset",
                         "enable-console",

@@ -51,13 +51,13 @@ final class FuzzClient {
     private static final List<String> CONSOLE_REQUESTS = List.of(
             "GET /ui/api/keys?prefix=s&key=secret&revision=2 ",
             "GET /ui/api/search?text=e&values=true ",
-            "GET /ui/api/services?folder=app&service=s&filter=tag%3Da+b ",
+            "GET /ui/api/services?registry=app&service=s&filter=tag%3Da+b ",
             "GET /ui/api/leases?lease=2 ",
             "GET /ui/api/coordination?time=2026-01-01T00:00:00Z ",
-            "GET /ui/api/haproxy?folder=app ",
+            "GET /ui/api/haproxy?registry=app ",
             "GET /ui/api/access ",
             "GET /ui/../ui/index.html ",
-            "GET /sd/prometheus?folder=app&service=s ",
+            "GET /sd/prometheus?registry=app&service=s ",
             "POST /ui/session {\"name\":\"p\",\"password\":\"p\"}",
             "POST /ui/v3/kv/range {\"key\":\"c2VjcmV0\"}");
     private static final List<String> PEER_REQUESTS = List.of(

@@ -59,7 +59,7 @@ public final class ConfigCommands {
 
     /** The flags of all commands. */
     public static final List<Flag> FLAGS = Stream.concat(
-                    Stream.of(Flag.string("folder", ConfigKeys.DEFAULT_ROOT, "key prefix of the configuration")),
+                    Stream.of(Flag.string("config-prefix", ConfigKeys.DEFAULT_ROOT, "key prefix of the configuration")),
                     ServicesContext.CONNECTION_FLAGS.stream())
             .toList();
 
@@ -152,8 +152,8 @@ public final class ConfigCommands {
         this.store = new ConfigStore(
                 cluster,
                 new ConfigKeys(
-                        ServicesContext.optionalString(command, "folder")
-                                .orElseThrow(() -> ExitException.badArguments("--folder must not be empty")),
+                        ServicesContext.optionalString(command, "config-prefix")
+                                .orElseThrow(() -> ExitException.badArguments("--config-prefix must not be empty")),
                         ConfigKeys.SHARED_APPLICATION));
     }
 

@@ -113,7 +113,7 @@ record Rollback(ConfigStore store, ConfigState state) {
                 + TerminalText.shellWord(state.layout().application())
                 + (store.keys.root().equals(ConfigKeys.DEFAULT_ROOT)
                         ? ""
-                        : " --folder " + TerminalText.shellWord(store.keys.root()));
+                        : " --config-prefix " + TerminalText.shellWord(store.keys.root()));
     }
 
     private static ExitException rejection(String reason) {

@@ -142,7 +142,7 @@ public final class DoctorCommand implements Command {
         ConsoleApiClient pages = new ConsoleApiClient(context);
         String root = context.keys().root();
         Map<String, String> parameters = Map.of(
-                "folder",
+                "registry",
                 root,
                 "quick",
                 flags.isTrue("quick") ? "true" : "",

@@ -136,7 +136,7 @@ final class RegistryReader {
      */
     record ConsumerSummary(long count, long minRevision, long preservingCount) {
         String text() {
-            return preservingCount + " of " + count + " consumers retain instances that the registry has lost";
+            return preservingCount + " of " + count + " consumers preserve instances that the registry has lost";
         }
     }
 }

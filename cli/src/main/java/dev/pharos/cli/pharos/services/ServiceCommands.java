@@ -84,7 +84,7 @@ public final class ServiceCommands {
             }
             try {
                 JsonObject page = new ConsoleApiClient(context)
-                        .get("services", Map.of("folder", context.keys().root()));
+                        .get("services", Map.of("registry", context.keys().root()));
                 context.warn("Only the services that this user may read are listed.");
                 return ConsoleApiClient.objects(page, "services").stream()
                         .flatMap(service ->
@@ -140,7 +140,7 @@ public final class ServiceCommands {
         List<String> positional = ServicesContext.positional(command, 1, Integer.MAX_VALUE);
         String service = positional.get(0);
         Map<String, String> changes = parsePairs(positional.subList(1, positional.size()), "a setting");
-        requireValidGuard(changes);
+        requireValidSelfPreservation(changes);
         changes.forEach((name, value) -> FailoverPolicy.findError(name, value)
                 .filter(flaw -> !value.isEmpty())
                 .ifPresent(flaw -> {
@@ -171,7 +171,7 @@ public final class ServiceCommands {
     }
 
     /** Consumers of the service would silently use the default instead of an invalid value. */
-    private static void requireValidGuard(Map<String, String> changes) {
+    private static void requireValidSelfPreservation(Map<String, String> changes) {
         String fraction = changes.getOrDefault("self-preservation", "");
         if (!fraction.isEmpty() && !fraction.equals("off") && !fraction.matches("0(\\.\\d+)?|1(\\.0+)?")) {
             throw ExitException.badArguments(

@@ -44,7 +44,7 @@ final class ServiceHistoryCommands {
         boolean hasKeys =
                 context.client().kv().get(Get.prefix(prefix).countOnly()).count() > 0;
         JsonObject page = new ConsoleApiClient(context)
-                .get("services", Map.of("folder", context.keys().root(), "service", service));
+                .get("services", Map.of("registry", context.keys().root(), "service", service));
         if (!hasKeys
                 && objects(page, "events").isEmpty()
                 && objects(page, "callers").isEmpty()) {
@@ -72,7 +72,7 @@ final class ServiceHistoryCommands {
             List<String> processes = objects(caller, "processes").stream()
                     .map(process -> text(process, "name"))
                     .toList();
-            String state = caller.get("preserving").getAsLong() > 0 ? "keeps lost instances" : "up to date";
+            String state = caller.get("preserving").getAsLong() > 0 ? "preserves lost instances" : "up to date";
             table.row(
                     text(caller, "application"),
                     text(caller, "consumers"),
@@ -137,7 +137,7 @@ final class ServiceHistoryCommands {
     private static JsonObject requireEvents(ServicesContext context, JsonObject page) {
         if (!isTrue(page, "recordsEvents")) {
             throw ExitException.escapedError("the members do not monitor the prefix "
-                    + context.keys().root() + "; add it to their flag --metrics-registry-folders");
+                    + context.keys().root() + "; add it to their flag --metrics-registry-prefixes");
         }
         return page;
     }

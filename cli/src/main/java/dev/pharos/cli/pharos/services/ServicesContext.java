@@ -54,7 +54,8 @@ public final class ServicesContext implements AutoCloseable {
 
     /** The flags of all other commands. */
     public static final List<Flag> FLAGS = Stream.concat(
-                    Stream.of(Flag.string("folder", DiscoveryKeys.defaults().root(), "key prefix of the registry")),
+                    Stream.of(Flag.string(
+                            "registry-prefix", DiscoveryKeys.defaults().root(), "key prefix of the registry")),
                     CONNECTION_FLAGS.stream())
             .toList();
 
@@ -103,7 +104,7 @@ public final class ServicesContext implements AutoCloseable {
 
     static DiscoveryKeys keysOf(RunningCommand command) {
         return ExitException.checkingArguments(
-                () -> new DiscoveryKeys(ByteText.toUnicode(command.arguments().string("folder"))));
+                () -> new DiscoveryKeys(ByteText.toUnicode(command.arguments().string("registry-prefix"))));
     }
 
     /** Opens the copy of the site that {@link #SITE} names, and says how current it is. */

@@ -107,8 +107,8 @@ public final class WatchServicesCommand implements Command {
         enum Event {
             ADDED("came"),
             MODIFIED("changed"),
-            /** The registry lost it together with many others, so consumers retain it for a while. */
-            PRESERVED("held"),
+            /** The registry lost it together with many others, so consumers preserve it for a while. */
+            PRESERVED("preserved"),
             /** It was preserved, and is registered again. */
             RESTORED("back"),
             REMOVED("gone");

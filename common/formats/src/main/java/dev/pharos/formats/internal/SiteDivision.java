@@ -18,23 +18,23 @@ import java.util.stream.Stream;
  * The distribution of the calls among the sites.
  *
  * @param shares in the order of the sites. They add up to 1, unless no site has an instance that takes calls
- * @param isCovered whether the registered instances can take all calls, so that held instances are not needed
+ * @param isCovered whether the registered instances can take all calls, so that preserved instances are not needed
  */
 public record SiteDivision(List<SiteShare> shares, boolean isCovered) {
     /**
      * A service in one site.
      *
      * @param policy from the service's settings in that site
-     * @param held the ids of the instances that the registry has lost, and that a caller still keeps
+     * @param preserved the ids of the instances that the registry has lost, and that a caller still keeps
      */
     public record Site(
             String name,
             Optional<SiteLink> link,
             FailoverPolicy policy,
             Collection<ServiceInstance> instances,
-            Set<String> held) {
+            Set<String> preserved) {
         private Stream<ServiceInstance> available() {
-            return instances.stream().filter(one -> one.isAvailable() && !held.contains(one.id()));
+            return instances.stream().filter(one -> one.isAvailable() && !preserved.contains(one.id()));
         }
 
         /** Returns the fraction of all calls that its registered instances can take, from 0 to 1. */
@@ -63,7 +63,7 @@ public record SiteDivision(List<SiteShare> shares, boolean isCovered) {
     /**
      * Divides the calls. Each site in turn takes as many of the remaining calls as it has capacity for. If the total
      * capacity is too small, all sites are overloaded equally. If the total capacity is 0, the last resorts are, in
-     * this order: drained sites, sites with a broken link, which may be gone, and held instances.
+     * this order: drained sites, sites with a broken link, which may be gone, and preserved instances.
      *
      * @param regained for each site, how much of its {@link Site#preferredCapacity} may be used so far
      */

@@ -178,9 +178,9 @@ final class PageResponder implements AutoCloseable {
     void servePrometheus(HttpServerExchange exchange, CompletionStage<Caller> identified) {
         Map<String, String> parameters = parametersOf(exchange);
         // A mistyped filter would make Prometheus scrape everything.
-        if (!Set.of("service", "port", "folder")
+        if (!Set.of("service", "port", "registry")
                 .containsAll(exchange.head().query().parameters().keySet())) {
-            throw new PageException(400, "unknown parameter; valid parameters are service, port and folder");
+            throw new PageException(400, "unknown parameter; valid parameters are service, port and registry");
         }
         serve(exchange, identified, prometheusQueue, (caller, viewer) -> {
             awaitCurrentData();

@@ -3,19 +3,19 @@ package dev.pharos.server.observation.metrics;
 /** Metrics of what applications keep in the store: services, links and locks. All members have the same values. */
 public final class RegistryMetrics extends MetricRegistry {
     public final LabelledMetric<Gauge> instances =
-            gauges("pharos_registry_instances", "Registered instances, by status.", "folder", "service", "status");
+            gauges("pharos_registry_instances", "Registered instances, by status.", "registry", "service", "status");
     public final LabelledMetric<Gauge> available = gauges(
             "pharos_registry_available_instances",
             "Instances that accept calls. Reported as 0 for 15 minutes after the last instance has left.",
-            "folder",
+            "registry",
             "service");
     public final LabelledMetric<Gauge> reachable = gauges(
             "pharos_registry_reachable_instances",
             "Instances that accept calls, in this site and in the failover sites of the service.",
-            "folder",
+            "registry",
             "service");
     public final LabelledMetric<Counter> expiries =
-            counters("pharos_registry_expiries_total", "Instances whose lease has expired.", "folder", "service");
+            counters("pharos_registry_expiries_total", "Instances whose lease has expired.", "registry", "service");
     public final LabelledMetric<Gauge> links =
             gauges("pharos_link_current", "1 if the copy from another site is up to date.", "site", "prefix");
     public final Gauge locks = gauge("pharos_locks", "Locks and elections that have a holder.");

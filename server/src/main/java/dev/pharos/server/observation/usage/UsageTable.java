@@ -50,7 +50,7 @@ public final class UsageTable {
         USER,
         ADDRESS,
         /** A top-level prefix: a key up to its first slash, not counting a leading one; empty if it has none. */
-        FOLDER,
+        TOP_PREFIX,
         /** A key up to the slash after its top-level prefix, or the whole key if there is no such slash. */
         PART
     }
@@ -106,7 +106,7 @@ public final class UsageTable {
     public void addToKey(ByteString key, Usage amounts) {
         String start = (key.size() > MAX_NAME_LENGTH ? key.substring(0, MAX_NAME_LENGTH) : key).toString(ISO_8859_1);
         int prefixEnd = start.indexOf('/', 1) + 1;
-        add(Dimension.FOLDER, start.substring(0, prefixEnd), amounts);
+        add(Dimension.TOP_PREFIX, start.substring(0, prefixEnd), amounts);
         if (prefixEnd < start.length()) {
             int partEnd = prefixEnd == 0 ? 0 : start.indexOf('/', prefixEnd) + 1;
             add(Dimension.PART, partEnd == 0 ? start : start.substring(0, partEnd), amounts);

@@ -69,11 +69,11 @@ class ConsolePagesTest {
         client.put("tree/new/1", "");
 
         assertThat(client.page("keys?prefix=tree/").get("entries"))
-                .isEqualTo(json("[{folder:'tree//',count:1},{key:'tree/a'},{folder:'tree/a/',count:3},"
-                        + "{key:'tree/a0'},{folder:'tree/new/',count:1}]"));
+                .isEqualTo(json("[{prefix:'tree//',count:1},{key:'tree/a'},{prefix:'tree/a/',count:3},"
+                        + "{key:'tree/a0'},{prefix:'tree/new/',count:1}]"));
         assertThat(client.page("keys?prefix=tree/&revision=" + before).get("entries"))
-                .isEqualTo(json("[{folder:'tree//',count:1},{key:'tree/a'},{folder:'tree/a/',count:2},"
-                        + "{key:'tree/a0'},{folder:'tree/gone/',count:1}]"));
+                .isEqualTo(json("[{prefix:'tree//',count:1},{key:'tree/a'},{prefix:'tree/a/',count:2},"
+                        + "{key:'tree/a0'},{prefix:'tree/gone/',count:1}]"));
     }
 
     @Test
@@ -122,11 +122,11 @@ class ConsolePagesTest {
         client.put("spread/orders/instances/y", INSTANCE);
         client.put("spread/orders/settings", "{failover:far,min-instances:4}");
 
-        JsonObject page = client.page("sites?folder=spread");
+        JsonObject page = client.page("sites?registry=spread");
 
         assertThat(page.get("links").toString()).contains("\"state\":\"stale\"", "no agent has reported");
         client.put(site.freshKey("spread/"), "");
-        assertThat(client.page("sites?folder=spread").get("services"))
+        assertThat(client.page("sites?registry=spread").get("services"))
                 .isEqualTo(json("[{name:orders,isExported:false,sites:[{site:'',share:0.25,available:1,drained:false},"
                         + "{site:far,share:0.75,available:1,drained:false,link:current}]}]"));
     }
@@ -156,11 +156,12 @@ class ConsolePagesTest {
                             "pharos.haproxy/junk/p/status",
                             "pharos.haproxy/junk/status")
                     .forEach(key -> client.put(key, value));
-            assertThat(client.page("services?folder=junk&service=s").toString()).contains("\"status\":\"malformed\"");
-            assertThat(client.page("overview?folder=junk").toString()).contains("service-unavailable");
-            assertThat(client.page("haproxy?folder=junk").getAsJsonArray("proxies"))
+            assertThat(client.page("services?registry=junk&service=s").toString())
+                    .contains("\"status\":\"malformed\"");
+            assertThat(client.page("overview?registry=junk").toString()).contains("service-unavailable");
+            assertThat(client.page("haproxy?registry=junk").getAsJsonArray("proxies"))
                     .isEmpty();
-            assertThat(client.get("/sd/prometheus?folder=junk").body()).isEqualTo("[]\n");
+            assertThat(client.get("/sd/prometheus?registry=junk").body()).isEqualTo("[]\n");
         }
     }
 
@@ -305,7 +306,7 @@ class ConsolePagesTest {
                 "pharos.haproxy/crafted/p/status",
                 "{generations:[{number:1,time:'2026-01-01T00:00:00Z',revision:" + revision + ",how:''}]}");
 
-        JsonObject sources = client.page("haproxy?folder=crafted")
+        JsonObject sources = client.page("haproxy?registry=crafted")
                 .getAsJsonObject("generation")
                 .getAsJsonObject("sources");
         assertThat(sources.getAsJsonObject("f").keySet()).isSubsetOf("3");
@@ -315,7 +316,7 @@ class ConsolePagesTest {
     void a_proxy_says_what_its_services_do_without() {
         client.put("pharos.haproxy/tenants/p/status", "{generations:[],conflicts:['orders: it is left out']}");
 
-        assertThat(client.page("haproxy?folder=tenants").get("proxies").toString())
+        assertThat(client.page("haproxy?registry=tenants").get("proxies").toString())
                 .contains("\"conflicts\":[\"orders: it is left out\"]");
     }
 

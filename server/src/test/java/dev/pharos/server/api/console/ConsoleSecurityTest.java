@@ -31,20 +31,20 @@ class ConsoleSecurityTest {
     private static final String CSRF = "X-Pharos-Csrf";
     private static final String PUT = "{\"key\":\"" + ConsoleClient.base64("open/new") + "\"}";
     private static final List<String> VIEWS = List.of(
-            "overview?folder=hidden",
-            "services?folder=hidden",
-            "services?folder=hidden&service=s",
+            "overview?registry=hidden",
+            "services?registry=hidden",
+            "services?registry=hidden&service=s",
             "coordination",
             "keys",
             "keys?prefix=h",
             "search?text=e",
             "search?text=e&values=true",
             "sites",
-            "sites?folder=hidden",
+            "sites?registry=hidden",
             "leases",
             "config",
             "leases?lease=1",
-            "haproxy?folder=hidden",
+            "haproxy?registry=hidden",
             "access");
 
     private static LocalCluster cluster;
@@ -150,10 +150,10 @@ class ConsoleSecurityTest {
 
     @Test
     void prometheus_is_rejected_instead_of_getting_a_part_of_the_instances() {
-        HttpResponse<String> rejected = anonymous.as("ada").get("/sd/prometheus?folder=hidden");
+        HttpResponse<String> rejected = anonymous.as("ada").get("/sd/prometheus?registry=hidden");
         assertThat(rejected.statusCode()).isEqualTo(403);
         assertThat(rejected.body()).contains("may not read [hidden/");
-        assertThat(anonymous.as("ada").get("/sd/prometheus?folder=open").statusCode())
+        assertThat(anonymous.as("ada").get("/sd/prometheus?registry=open").statusCode())
                 .isEqualTo(200);
     }
 

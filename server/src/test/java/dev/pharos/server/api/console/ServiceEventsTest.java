@@ -68,7 +68,7 @@ final class ServiceEventsTest {
 
             assertThat(events(client)).isEqualTo(before);
             assertThat(client.get("/metrics").body())
-                    .contains("pharos_registry_reachable_instances{folder=\"discovery\",service=\"orders\"} 0");
+                    .contains("pharos_registry_reachable_instances{registry=\"discovery\",service=\"orders\"} 0");
         }
     }
 

@@ -23,7 +23,7 @@ final class TrafficMeterTest {
         }
 
         UsageTable sum = meter.sum(Window.MINUTE);
-        assertThat(sum.rows(Dimension.FOLDER)).containsOnlyKeys("a/", "/registry/", "", "only/");
+        assertThat(sum.rows(Dimension.TOP_PREFIX)).containsOnlyKeys("a/", "/registry/", "", "only/");
         assertThat(sum.rows(Dimension.PART)).containsOnlyKeys("a/b/", "a/b", "/registry/pods/", "flat");
     }
 
@@ -32,12 +32,12 @@ final class TrafficMeterTest {
         count("a/b", Measure.CALLS, 1);
 
         meter.advance(Duration.ofSeconds(60).toNanos());
-        assertThat(meter.sum(Window.MINUTE).rows(Dimension.FOLDER)).containsOnlyKeys("a/");
+        assertThat(meter.sum(Window.MINUTE).rows(Dimension.TOP_PREFIX)).containsOnlyKeys("a/");
         meter.advance(Duration.ofSeconds(65).toNanos());
-        assertThat(meter.sum(Window.MINUTE).rows(Dimension.FOLDER)).isEmpty();
-        assertThat(meter.sum(Window.HOUR).rows(Dimension.FOLDER)).containsOnlyKeys("a/");
+        assertThat(meter.sum(Window.MINUTE).rows(Dimension.TOP_PREFIX)).isEmpty();
+        assertThat(meter.sum(Window.HOUR).rows(Dimension.TOP_PREFIX)).containsOnlyKeys("a/");
         meter.advance(Duration.ofMinutes(65).toNanos());
-        assertThat(meter.sum(Window.HOUR).rows(Dimension.FOLDER)).isEmpty();
+        assertThat(meter.sum(Window.HOUR).rows(Dimension.TOP_PREFIX)).isEmpty();
     }
 
     @Test
@@ -48,7 +48,7 @@ final class TrafficMeterTest {
             meter.advance(Duration.ofMillis(i / 2).toNanos());
         }
 
-        var folders = meter.sum(Window.MINUTE).rows(Dimension.FOLDER);
+        var folders = meter.sum(Window.MINUTE).rows(Dimension.TOP_PREFIX);
         assertThat(folders).hasSizeLessThan(2000);
         assertThat(folders.get("hot/").get(Measure.CALLS)).isEqualTo(2000);
         assertThat(folders.get("rare/").get(Measure.BYTES_WRITTEN)).isEqualTo(1_000_000);

@@ -453,7 +453,7 @@ class ChangesTest {
                 "--publish=lb-1",
                 "--set=http=" + home.resolve("http"),
                 "--set=stats=" + home.resolve("stats"))) {
-            openForChanges("haproxy?folder=edge");
+            openForChanges("haproxy?registry=edge");
             browser.awaitText("Generation 1 in use", "backend web from edge/web/settings");
             shop.client.kv().put("edge/web/instances/web-2", instance.formatted(9002));
             browser.awaitText("Generation 2 in use", "edge/web/instances/web-2 created");

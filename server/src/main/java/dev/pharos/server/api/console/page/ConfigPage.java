@@ -73,7 +73,7 @@ final class ConfigPage {
         } catch (IllegalStateException unavailable) {
             content = new JsonBuilder().with("problem", String.valueOf(unavailable.getMessage()));
         }
-        return content.with("folder", page.layout.prefix())
+        return content.with("prefix", page.layout.prefix())
                 .with("application", page.layout.application())
                 .with("applications", page.applications());
     }

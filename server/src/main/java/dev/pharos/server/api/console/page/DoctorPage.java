@@ -156,8 +156,8 @@ final class DoctorPage {
                 .with("reports", reports)
                 .with("users", TopPage.describe(usage.rows(Dimension.USER), Optional.empty()))
                 .with(
-                        "folders",
-                        TopPage.describe(ClusterUsage.prefixes(usage, List.of(Dimension.FOLDER)), Optional.empty()))
+                        "topPrefixes",
+                        TopPage.describe(ClusterUsage.prefixes(usage, List.of(Dimension.TOP_PREFIX)), Optional.empty()))
                 .with("metrics", request.sources().metrics().get())
                 .with("threads", describeThreads());
     }

@@ -61,7 +61,7 @@ final class KeysPage {
         while (next.isPresent() && entries.size() < MAX_ENTRIES && !request.isFull() && !keys.isOutOfTime()) {
             Optional<Bytes> subPrefix = subPrefixOf(next.get());
             JsonBuilder entry = new JsonBuilder()
-                    .with(subPrefix.isPresent() ? "folder" : "key", request.show(subPrefix.orElse(next.get())));
+                    .with(subPrefix.isPresent() ? "prefix" : "key", request.show(subPrefix.orElse(next.get())));
             entries.add(entry);
             subPrefix.ifPresent(name -> subPrefixes.put(name, entry));
             rest = KeyRange.from(

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 public final class PageRenderer {
     /** The parameters of all pages. Others are ignored. */
     public static final Set<String> PARAMETERS = Set.of(
-            ("revision time folder filter service port prefix from key version text values lease proxy generation user"
+            ("revision time registry filter service port prefix from key version text values lease proxy generation user"
                             + " address window sort quick production exact only after application name")
                     .split(" "));
 

@@ -73,7 +73,7 @@ final class RegistryReader {
 
     /** Returns the first part of the registry's keys. */
     static String prefixOf(PageRequest request) {
-        return request.text("folder").isEmpty() ? "discovery" : request.text("folder");
+        return request.text("registry").isEmpty() ? "discovery" : request.text("registry");
     }
 
     /** Names come from the request, so an invalid one is the caller's fault. */

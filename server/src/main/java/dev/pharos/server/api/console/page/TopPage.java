@@ -52,7 +52,9 @@ final class TopPage {
                 .with("addresses", describe(sum.table().rows(Dimension.ADDRESS), sort))
                 .with(
                         "prefixes",
-                        describe(ClusterUsage.prefixes(sum.table(), List.of(Dimension.FOLDER, Dimension.PART)), sort));
+                        describe(
+                                ClusterUsage.prefixes(sum.table(), List.of(Dimension.TOP_PREFIX, Dimension.PART)),
+                                sort));
     }
 
     static JsonBuilder needsRoot() {

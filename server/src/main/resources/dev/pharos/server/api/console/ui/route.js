@@ -2,7 +2,7 @@
 import { shared } from './view.js';
 
 /** The parameters that persist across pages. */
-const LASTING = ['revision', 'time', 'folder'];
+const LASTING = ['revision', 'time', 'registry'];
 
 function parse() {
   const [, page, query] = location.hash.match(/^#\/([a-z]*)\??(.*)$/s) ?? [];

@@ -373,7 +373,7 @@ export default {
   'Consumers': '消费者',
   'Processes': '进程',
   'delays a drain': '正在拖延排空',
-  'keeps lost instances': '仍保留已丢失的实例',
+  'preserves lost instances': '仍保留已丢失的实例',
   'up to date': '已同步',
   'No known consumer follows this service': '没有已知的消费者订阅该服务',
   'Callers may be missing. Only the application of the service and operators can see all.': '调用方可能不全。只有该服务所属的应用和运维人员能看到全部调用方。',

@@ -17,8 +17,8 @@ const Changes = ({ changes }) => changes.map(({ key, before, after }) => html`<d
 </div>`);
 
 /** Shows the difference, and publishes it unless it has changed meanwhile. */
-async function askToPublish(folder, change, message = '') {
-  const [, prefix, application] = folder.match(/^(.*?)([^/]+)\/$/);
+async function askToPublish(appPrefix, change, message = '') {
+  const [, prefix, application] = appPrefix.match(/^(.*?)([^/]+)\/$/);
   const planWith = text => post('config-plan', { prefix, application, message: text, ...change });
   const { changes } = await planWith('');
   if (!changes.length) throw new Error(t('There are no changes.'));
@@ -39,9 +39,9 @@ async function askToPublish(folder, change, message = '') {
 }
 
 /** Keeps the user's text when the page updates. The diff then shows what would be overwritten. */
-function Editor({ folder, name, content, onClose }) {
+function Editor({ appPrefix, name, content, onClose }) {
   const [original] = useState(content ?? '');
-  const action = fields => askToPublish(folder, { key: name ?? folder + fields.name, content: fields.content.replaceAll('\r\n', '\n') });
+  const action = fields => askToPublish(appPrefix, { key: name ?? appPrefix + fields.name, content: fields.content.replaceAll('\r\n', '\n') });
   return html`<${ActionForm} action=${action} submit=${t('Check')} onCancel=${onClose}>
     ${!name && html`<${Field} label=${t('Name')}><input name="name" required placeholder="application.yml" /><//>`}
     <${Field} label=${t('Content')}><textarea name="content" rows="16" spellcheck=${false} defaultValue=${original} /><//>
@@ -53,9 +53,9 @@ function File({ data, name, canChange }) {
   return html`<${Card} title=${name} actions=${canChange && !isEditing && html`<button onClick=${() => setEditing(true)}>${t('Edit')}</button>`}>
     <div class="card-body">
       ${canChange && isEditing
-        ? html`<${Editor} folder=${data.folder} name=${name} content=${data.content} onClose=${() => setEditing(false)} />`
+        ? html`<${Editor} appPrefix=${data.prefix} name=${name} content=${data.content} onClose=${() => setEditing(false)} />`
         : html`<${Diff} before=${data.content} after=${data.content} isWhole label=${name} />
-          ${canChange && html`<${ActionForm} action=${() => askToPublish(data.folder, { key: name })} submit=${t('Delete')} isDangerous />`}`}
+          ${canChange && html`<${ActionForm} action=${() => askToPublish(data.prefix, { key: name })} submit=${t('Delete')} isDangerous />`}`}
     </div>
   <//>`;
 }
@@ -63,11 +63,11 @@ function File({ data, name, canChange }) {
 function Files({ data, params, canChange }) {
   const [isCreating, setCreating] = useState(false);
   return html`<${Card} title=${t('Files')} actions=${canChange && html`<button onClick=${() => setCreating(true)}>${t('New file')}</button>`}>
-    ${canChange && isCreating && html`<div class="card-body"><${Editor} folder=${data.folder} onClose=${() => setCreating(false)} /></div>`}
+    ${canChange && isCreating && html`<div class="card-body"><${Editor} appPrefix=${data.prefix} onClose=${() => setCreating(false)} /></div>`}
     ${data.files.length
       ? html`<ul class="entries">${data.files.map(key => html`<li key=${key}>
         <a href=${linkWith({ key: key.replaceAll('%', '%25'), version: '' })} aria-current=${key === params.key ? 'true' : undefined}>
-          <span>${key.slice(data.folder.length)}</span>
+          <span>${key.slice(data.prefix.length)}</span>
         </a>
       </li>`)}</ul>`
       : html`<${Empty} title=${t('There is no configuration yet')} hint=${t('To publish the files of a directory:')} command="pharos config push DIR" />`}
@@ -76,7 +76,7 @@ function Files({ data, params, canChange }) {
 }
 
 function Versions({ data }) {
-  const names = keys => keys.map(key => key.slice(data.folder.length)).join(', ');
+  const names = keys => keys.map(key => key.slice(data.prefix.length)).join(', ');
   return data.versions.length > 0 && html`<${Card} title=${t('History')}>
     ${data.writtenDirectly.length > 0 && html`<${Notice} tone="warning">${t('Changed directly since the latest version: {keys}', { keys: names(data.writtenDirectly) })}<//>`}
     <${Table} rows=${data.versions} keyOf=${version => version.number} columns=${[
@@ -90,7 +90,7 @@ function Versions({ data }) {
 }
 
 function Version({ data, number, canChange }) {
-  const rollBack = () => askToPublish(data.folder, { version: number }, `Roll back to version ${number}`);
+  const rollBack = () => askToPublish(data.prefix, { version: number }, `Roll back to version ${number}`);
   return html`<${Card} title=${t('Version {number}', { number })}>
     <div class="card-body">
       <${Changes} changes=${data.changes} />
@@ -104,7 +104,7 @@ function Instances({ data, canAsk }) {
   const ask = async () => {
     const { ID } = await call('lease/grant', { TTL: REPORT_SECONDS });
     const token = Array.from(crypto.getRandomValues(new Uint8Array(16)), byte => (byte & 15).toString(16)).join('');
-    await call('kv/put', { key: toBase64(utf8(`${data.folder}?ask-${token}`)), value: btoa('REPORT'), lease: ID });
+    await call('kv/put', { key: toBase64(utf8(`${data.prefix}?ask-${token}`)), value: btoa('REPORT'), lease: ID });
   };
   const states = {
     current: ['good', t('current')],

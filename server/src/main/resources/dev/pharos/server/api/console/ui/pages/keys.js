@@ -19,10 +19,10 @@ function Entries({ entries, params }) {
   const start = params.text ? 0 : (params.prefix ?? '').lastIndexOf('/') + 1;
   const nameOf = path => showKey(path.slice(start) || path);
   return html`<ul class="entries">
-    ${entries.map(({ folder, count, key, excerpt }) => html`<li key=${folder ?? key}>
-      ${folder
-        ? html`<a class="folder" href=${linkTo('keys', { prefix: folder })}>
-          <span>${nameOf(folder)}</span> <small>${formatNumber(count)}<span class="unseen"> ${t('keys')}</span></small>
+    ${entries.map(({ prefix: child, count, key, excerpt }) => html`<li key=${child ?? key}>
+      ${child
+        ? html`<a class="folder" href=${linkTo('keys', { prefix: child })}>
+          <span>${nameOf(child)}</span> <small>${formatNumber(count)}<span class="unseen"> ${t('keys')}</span></small>
         </a>`
         : html`<a href=${linkWith({ key, version: '' })} aria-current=${key === params.key ? 'true' : undefined}>
           <span>${nameOf(key)}${excerpt && html`<small>${excerpt}</small>`}</span>

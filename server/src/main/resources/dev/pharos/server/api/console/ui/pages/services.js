@@ -196,7 +196,7 @@ function Events({ events, status }) {
 function Callers({ data }) {
   const state = ({ delaysDrain, preserving }) => {
     if (delaysDrain) return html`<${Badge} tone="bad">${t('delays a drain')}<//>`;
-    return preserving ? html`<${Badge} tone="warning">${t('keeps lost instances')}<//>` : html`<${Badge} tone="good">${t('up to date')}<//>`;
+    return preserving ? html`<${Badge} tone="warning">${t('preserves lost instances')}<//>` : html`<${Badge} tone="good">${t('up to date')}<//>`;
   };
   const processes = caller => html`<div class="actions">
     ${caller.processes.map(({ name, delaysDrain }) => html`<${Badge} tone=${delaysDrain ? 'bad' : ''}>${name}<//>`)}

@@ -43,7 +43,7 @@ export function SitesPage({ data, params }) {
     <//>
     <${Card} title=${t('Call routing')}>
       ${data.services.length ? html`<${Table} rows=${data.services} keyOf=${service => service.name} columns=${[
-        [t('Service'), ({ name }) => html`<a href=${linkTo('services', { service: name, folder: params.folder })}>${name}</a>`],
+        [t('Service'), ({ name }) => html`<a href=${linkTo('services', { service: name, registry: params.registry })}>${name}</a>`],
         [t('Exported'), service => (service.isExported ? t('to other sites') : '–')],
         [t('Calls from this site'), service => html`<ul>${service.sites.map(site => html`<${Share} site=${site} />`)}</ul>`, 'wide'],
       ]} />` : html`<${Empty} title=${t('No service is exported or fails over')}

@@ -31,11 +31,11 @@ import java.util.TreeMap;
  *   { "orders": { "since": "2030-01-01T00:00:00Z", "settings": {...}, "instances": { "a": {...} } } }
  * </pre>
  */
-final class RetainedInstancesFile {
-    private static final System.Logger LOG = System.getLogger(RetainedInstancesFile.class.getName());
+final class PreservedInstancesFile {
+    private static final System.Logger LOG = System.getLogger(PreservedInstancesFile.class.getName());
 
     private final Path file;
-    private SortedMap<String, RetainedInstances> saved;
+    private SortedMap<String, PreservedInstances> saved;
 
     /**
      * The retained instances of one service.
@@ -43,17 +43,17 @@ final class RetainedInstancesFile {
      * @param since since when exactly these are retained
      * @param settings the settings of the service, which are needed to call the instances
      */
-    record RetainedInstances(Instant since, ServiceSettings settings, List<ServiceInstance> instances) {
+    record PreservedInstances(Instant since, ServiceSettings settings, List<ServiceInstance> instances) {
         /** Returns the instances that a snapshot retains; empty if there are none. */
-        static Optional<RetainedInstances> of(ServiceSnapshot snapshot) {
-            List<ServiceInstance> held = snapshot.preserved().stream()
+        static Optional<PreservedInstances> of(ServiceSnapshot snapshot) {
+            List<ServiceInstance> preserved = snapshot.preserved().stream()
                     .sorted()
                     .flatMap(id -> snapshot.find(id).stream())
                     .filter(instance -> instance.site().equals(SiteShare.LOCAL))
                     .toList();
-            return held.isEmpty()
+            return preserved.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new RetainedInstances(Instant.now(), snapshot.settings(), held));
+                    : Optional.of(new PreservedInstances(Instant.now(), snapshot.settings(), preserved));
         }
 
         /** Returns a snapshot with these instances, as if they were registered. */
@@ -65,27 +65,27 @@ final class RetainedInstancesFile {
             return snapshot;
         }
 
-        private boolean hasSameContent(RetainedInstances other) {
+        private boolean hasSameContent(PreservedInstances other) {
             return settings.equals(other.settings) && instances.equals(other.instances);
         }
     }
 
     /** Loads the file, if there is one. */
-    RetainedInstancesFile(Path file) {
+    PreservedInstancesFile(Path file) {
         this.file = file;
         this.saved = load(file);
     }
 
     /** Returns the retained instances by service. */
-    Map<String, RetainedInstances> all() {
+    Map<String, PreservedInstances> all() {
         return saved;
     }
 
     /** Replaces the retained instances by those of these snapshots. */
     void keep(Map<String, ServiceSnapshot> services) {
-        SortedMap<String, RetainedInstances> now = new TreeMap<>();
-        services.forEach((name, snapshot) -> RetainedInstances.of(snapshot).ifPresent(retained -> {
-            RetainedInstances before = saved.get(name);
+        SortedMap<String, PreservedInstances> now = new TreeMap<>();
+        services.forEach((name, snapshot) -> PreservedInstances.of(snapshot).ifPresent(retained -> {
+            PreservedInstances before = saved.get(name);
             now.put(name, before != null && before.hasSameContent(retained) ? before : retained);
         }));
         if (!now.equals(saved)) {
@@ -101,7 +101,7 @@ final class RetainedInstancesFile {
         }
     }
 
-    private void save(SortedMap<String, RetainedInstances> now) {
+    private void save(SortedMap<String, PreservedInstances> now) {
         JsonObject text = new JsonObject();
         now.forEach((name, retained) -> text.add(name, write(retained)));
         try {
@@ -113,7 +113,7 @@ final class RetainedInstancesFile {
         }
     }
 
-    private static JsonObject write(RetainedInstances retained) {
+    private static JsonObject write(PreservedInstances retained) {
         JsonObject instances = new JsonObject();
         retained.instances()
                 .forEach(instance -> instances.add(instance.id(), json(DiscoveryJsonCodec.encode(instance))));
@@ -127,8 +127,8 @@ final class RetainedInstancesFile {
         return JsonParser.parseString(text.toUtf8());
     }
 
-    private static SortedMap<String, RetainedInstances> load(Path file) {
-        SortedMap<String, RetainedInstances> found = new TreeMap<>();
+    private static SortedMap<String, PreservedInstances> load(Path file) {
+        SortedMap<String, PreservedInstances> found = new TreeMap<>();
         try {
             JsonParser.parseString(AtomicFileWriter.read(file).orElse("{}"))
                     .getAsJsonObject()
@@ -141,8 +141,8 @@ final class RetainedInstancesFile {
         }
     }
 
-    private static RetainedInstances read(String service, JsonObject text) {
-        return new RetainedInstances(
+    private static PreservedInstances read(String service, JsonObject text) {
+        return new PreservedInstances(
                 Instant.parse(text.get("since").getAsString()),
                 DiscoveryJsonCodec.decodeSettings(bytes(text.get("settings"))),
                 text.getAsJsonObject("instances").entrySet().stream()
