@@ -75,7 +75,7 @@ class CoordinationTest extends ApplicationFixture {
 
         /** Scheduling isn't enabled, so only tests call this. */
         @Scheduled(fixedDelay = 10)
-        @PharosLocked
+        @PharosLocked("sweep")
         public void sweep() {
             throw new AssertionError("the run was not skipped");
         }
@@ -98,7 +98,7 @@ class CoordinationTest extends ApplicationFixture {
     }
 
     static class Reactive {
-        @PharosLocked
+        @PharosLocked("run")
         public Mono<String> run() {
             return Mono.empty();
         }
@@ -396,7 +396,7 @@ class CoordinationTest extends ApplicationFixture {
 
         /** The instance that comes second waits for the lock, like one whose clock is behind. */
         @Scheduled(cron = "* * * * * *")
-        @PharosLocked(waitFor = "1m")
+        @PharosLocked(value = "tick", waitFor = "1m")
         public void run() {
             SECONDS.add(Instant.now().getEpochSecond());
         }

@@ -27,7 +27,6 @@ import org.springframework.core.log.LogMessage;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.Assert;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.StringValueResolver;
 
 /** A method with {@link PharosLocked}, {@link PharosLeaderOnly} or both. Immutable. */
@@ -87,9 +86,8 @@ final class GuardedMethod {
     }
 
     private LockRule lockRule(PharosLocked locked, Class<?> beanClass, Environment environment) {
-        String name = locked.value().isEmpty()
-                ? ClassUtils.getQualifiedMethodName(method, beanClass)
-                : environment.resolveRequiredPlaceholders(locked.value());
+        String name = environment.resolveRequiredPlaceholders(locked.value());
+        Assert.hasText(name, "the name of the lock must not be empty");
         Duration waitFor = duration(environment.resolveRequiredPlaceholders(locked.waitFor()));
         Duration hold = duration(environment.resolveRequiredPlaceholders(locked.holdAtLeast()));
 

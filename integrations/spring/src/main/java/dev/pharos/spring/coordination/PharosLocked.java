@@ -29,9 +29,9 @@ import java.lang.annotation.Target;
 public @interface PharosLocked {
     /**
      * The name of the lock within this application. It may contain placeholders, and expressions in
-     * <code>#{...}</code> that refer to the method's parameters. By default, the name of the class and the method.
+     * <code>#{...}</code> that refer to the method's parameters.
      */
-    String value() default "";
+    String value();
 
     /** How long to wait for the lock, such as {@code 10s}. */
     String waitFor() default "0s";

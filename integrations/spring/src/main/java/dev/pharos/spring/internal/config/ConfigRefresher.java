@@ -9,10 +9,12 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
@@ -72,6 +74,9 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
 
     private static final String ROUTE_LOCATOR = "routeDefinitionRouteLocator";
     private static final Duration ROUTES_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The beans about which the application has been warned. */
+    private final Set<String> updatedInPlace = new HashSet<>();
 
     private final ConfigurableApplicationContext context;
     private final Optional<ImportedConfig> imported;
@@ -229,6 +234,12 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
                                             bean, context.getEnvironment(), bindings.handler(bean)))
                     || !rebinder.rebind(bean.getName())) {
                 return;
+            }
+            if (!bean.getInstance().getClass().getName().startsWith("org.springframework.")
+                    && updatedInPlace.add(bean.getName())) {
+                LOG.warn(
+                        "The properties of the bean " + bean.getName()
+                                + " were updated one by one, so a concurrent call can see both old and new values. To replace the bean as a whole, add @RefreshScope.");
             }
             List<ConfigurationPropertyName> removed =
                     change.removedBelow(bean.getAnnotation().prefix());
