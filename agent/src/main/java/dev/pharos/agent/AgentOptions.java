@@ -22,7 +22,7 @@ final class AgentOptions implements AgentCommand {
     @Mixin
     final ClusterFlags cluster = new ClusterFlags();
 
-    @Option(names = "--folder", paramLabel = "PREFIX", description = "key prefix of the service registry")
+    @Option(names = "--registry-prefix", paramLabel = "PREFIX", description = "key prefix of the service registry")
     String registryPrefix = "discovery";
 
     @Option(

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 /** The options for reading the registry, and for the protection against lost instances. */
 final class RegistryOptions {
     @Option(
-            names = "--services",
+            names = "--registry-prefix",
             paramLabel = "PREFIX",
             defaultValue = "discovery",
             description = "key prefix of the service registry (default: ${DEFAULT-VALUE})")
@@ -31,11 +31,11 @@ final class RegistryOptions {
             paramLabel = "FRACTION",
             defaultValue = "0.5",
             description = "if more than this fraction of a service's instances disappears within 30 seconds, keep them"
-                    + " for up to --hold-time (default: ${DEFAULT-VALUE})")
+                    + " for up to --self-preservation-time (default: ${DEFAULT-VALUE})")
     double maxLoss = 0.5;
 
     @Option(
-            names = "--hold-time",
+            names = "--self-preservation-time",
             paramLabel = "DURATION",
             defaultValue = "10m",
             description = "how long lost instances are kept at most (default: ${DEFAULT-VALUE})")

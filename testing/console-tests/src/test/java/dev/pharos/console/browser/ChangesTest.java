@@ -448,7 +448,7 @@ class ChangesTest {
                 home.resolve("log"),
                 "--home=" + home,
                 "--exec=/usr/sbin/haproxy",
-                "--services=edge",
+                "--registry-prefix=edge",
                 "--endpoints=" + cluster.leader().endpoint(),
                 "--publish=lb-1",
                 "--set=http=" + home.resolve("http"),
