@@ -1,15 +1,19 @@
 package dev.pharos.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonParser;
 import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.cli.pharos.PharosMain;
+import dev.pharos.cli.pharos.services.MemberPage;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
+import dev.pharos.client.model.Endpoint;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.DurableDirectories;
+import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.port.FreePort;
@@ -231,5 +235,32 @@ final class BackupCommandsTest {
             assertThat(joined.kv().get(Get.prefix("").serializable()).keyValues())
                     .isNotEmpty();
         }
+    }
+
+    @Test
+    @Tag("long")
+    void a_member_that_waits_after_a_recovery_is_alive_and_the_doctor_advises_no_further_recovery() throws Exception {
+        LocalServer member = cluster.member(1);
+        member.stop();
+        cluster.succeed("cluster recover --yes --lease-wait 1h --data-dir " + member.dataDir());
+        Endpoint metrics = Endpoint.parse("http://127.0.0.1:" + FreePort.next());
+        Thread start = new Thread(
+                () -> catchThrowable(() -> member.start("--listen-metrics-urls=http://" + metrics.address())));
+        start.start();
+        try {
+            Await.until(() -> catchThrowable(() -> statusOf(metrics, "/livez")) == null);
+            assertThat(statusOf(metrics, "/livez")).isEqualTo(200);
+            assertThat(statusOf(metrics, "/readyz")).isEqualTo(503);
+            assertThat(cluster.run("doctor --quick --command-timeout 1s").out())
+                    .contains("was restored", "remaining time")
+                    .doesNotContain("Lost quorum");
+        } finally {
+            start.interrupt();
+            start.join();
+        }
+    }
+
+    private static int statusOf(Endpoint endpoint, String path) throws IOException {
+        return MemberPage.fetch(endpoint, path, Optional.empty(), Await.TIMEOUT).status();
     }
 }

@@ -246,7 +246,7 @@ public final class KvServer implements AutoCloseable {
         joinCluster(restoreCheck, founding, network, peerClient, membership);
         observeAuthentication();
         startBackgroundTasks(apis, membership, peerHashes);
-        leaseWait.await(log);
+        awaitOldLeases(leaseWait);
         openClientEndpoints(apis, network, console, health, clientResources);
         startLeaseExpiry(leadership);
         startPromotion(sources);
@@ -523,6 +523,21 @@ public final class KvServer implements AutoCloseable {
             while (!isPublished) {
                 isPublished = publisher.tryPublish();
             }
+        } finally {
+            startup.shutdown();
+            startup.shutdownNow();
+        }
+    }
+
+    private void awaitOldLeases(LeaseWait wait) throws InterruptedException {
+        if (!wait.isPending()) {
+            return;
+        }
+        ListenerGroup startup = clientEndpoints.openLiveStartupListener(
+                options.member().name() + " was restored, and waits until the locks of the old cluster have expired",
+                this::serveLogPosition);
+        try {
+            wait.await(log);
         } finally {
             startup.shutdown();
             startup.shutdownNow();

@@ -8,6 +8,7 @@ import dev.pharos.server.api.gateway.JsonGateway.ResponseMemoryLimiter;
 import dev.pharos.server.api.http.HttpAccessPolicy;
 import dev.pharos.server.api.http.HttpRouter;
 import dev.pharos.server.api.http.HttpRouter.Monitoring;
+import dev.pharos.server.config.MemberUrls;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerOptions.HttpOptions;
 import dev.pharos.server.config.ServerOptions.ServiceOptions;
@@ -20,7 +21,6 @@ import dev.pharos.server.network.ListenOptions;
 import dev.pharos.server.network.ListenerGroup;
 import dev.pharos.server.network.ListenerProtocols;
 import dev.pharos.server.network.http.CompleteHttpResponse;
-import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpConnection;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.limits.ReceiveBudget;
@@ -31,10 +31,12 @@ import dev.pharos.wire.internal.LogPosition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -102,16 +104,31 @@ public final class ClientEndpoints {
      * the response by its Retry-After header.
      */
     public ListenerGroup openStartupListener(Supplier<String> reason, RequestHandler logPosition) {
-        RequestHandler unavailable = exchange -> {
-            if (exchange.head().path().equals(LogPosition.PATH)) {
-                return logPosition.handle(exchange);
-            }
-            exchange.respond(CompleteHttpResponse.error(503, reason.get()).with("Retry-After", "1"));
-            return ExchangeListener.IGNORING;
-        };
+        return serveOnly(
+                Map.of(LogPosition.PATH, logPosition), options.member().urls().listenClient(), reason);
+    }
+
+    /** Like {@link #openStartupListener}, for a wait that ends by itself. Liveness probes succeed at every HTTP URL. */
+    public ListenerGroup openLiveStartupListener(String reason, RequestHandler logPosition) {
+        MemberUrls urls = options.member().urls();
+        RequestHandler alive = exchange ->
+                exchange.respondAndIgnoreBody(CompleteHttpResponse.of(200, CompleteHttpResponse.TEXT, "ok\n"));
+        return serveOnly(
+                Map.of(LogPosition.PATH, logPosition, "/livez", alive),
+                Stream.of(urls.listenClient(), urls.listenClientHttp(), urls.listenMetrics())
+                        .flatMap(List::stream)
+                        .toList(),
+                () -> reason);
+    }
+
+    private ListenerGroup serveOnly(Map<String, RequestHandler> pages, List<ServerUrl> urls, Supplier<String> reason) {
+        RequestHandler unavailable = exchange -> exchange.respondAndIgnoreBody(
+                CompleteHttpResponse.error(503, reason.get()).with("Retry-After", "1"));
+        RequestHandler router = exchange ->
+                pages.getOrDefault(exchange.head().path(), unavailable).handle(exchange);
         return start(
-                options.member().urls().listenClient(),
-                ListenerProtocols.httpOnly(pipeline -> HttpConnection.install(pipeline, unavailable, budget)),
+                urls,
+                ListenerProtocols.httpOnly(pipeline -> HttpConnection.install(pipeline, router, budget)),
                 connectionLimits.monitoring());
     }
 

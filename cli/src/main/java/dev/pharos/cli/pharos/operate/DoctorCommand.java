@@ -37,6 +37,7 @@ import java.security.cert.CertificateExpiredException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +68,9 @@ public final class DoctorCommand implements Command {
             "A server is listening, so the members may be healthy. Check the endpoints and the TLS settings of this"
                     + " command, and the validity of its own certificate.",
             "");
+    private static final Remedy WAIT =
+            new Remedy("The member's log shows the remaining time. A restart begins the wait again.", "");
+
     private static final Remedy CHECK_LOAD = new Remedy(
             "An election may be in progress, or the members may be overloaded. Check again:",
             "pharos doctor --command-timeout 30s");
@@ -166,7 +170,7 @@ public final class DoctorCommand implements Command {
     private void checkWithoutLogin(
             ServicesContext context, CallFailedException failure, Map<String, String> parameters) {
         boolean hasFindings = false;
-        List<String> waiting = new ArrayList<>();
+        Map<String, Remedy> waiting = new LinkedHashMap<>();
         List<String> expired = new ArrayList<>();
         List<String> silent = new ArrayList<>();
         for (Endpoint endpoint : context.client().endpoints()) {
@@ -174,9 +178,12 @@ public final class DoctorCommand implements Command {
                 MemberPage page = hasFindings
                         ? MemberPage.fetch(endpoint, "/version", context.tls(), PROBE_TIMEOUT)
                         : context.fetchPage(endpoint, "doctor", parameters);
-                // A member that has started without a quorum answers every request like this.
+                // A member that has started without a quorum, or after a restore, answers like this.
                 if (page.status() == 503 && page.isTemporary()) {
-                    waiting.add(page.text());
+                    boolean isAlive = MemberPage.fetch(endpoint, "/livez", context.tls(), PROBE_TIMEOUT)
+                                    .status()
+                            == 200;
+                    waiting.put(page.text(), isAlive ? WAIT : START_OTHERS);
                 } else if (page.status() == 401) {
                     throw ExitException.error("the user name or the password is missing or wrong");
                 } else if (page.status() == 200 && !hasFindings) {
@@ -193,7 +200,7 @@ public final class DoctorCommand implements Command {
             String title = "The certificate of " + TerminalText.count(expired.size(), "member") + " has expired";
             diagnosis.add("certificate-expired", true, title, String.join("; ", expired), RENEW);
         }
-        waiting.forEach(member -> diagnosis.add("member-waiting", true, member, "", START_OTHERS));
+        waiting.forEach((member, remedy) -> diagnosis.add("member-waiting", true, member, "", remedy));
         if (diagnosis.problems.stream().noneMatch(Problem::isCritical)) {
             addUnexplained(failure, hasFindings);
         } else if (!hasFindings) {

@@ -22,12 +22,14 @@ public final class LeaseWait {
         this.dir = dir;
     }
 
+    public boolean isPending() {
+        return Files.exists(dir.leaseWait());
+    }
+
     /** Blocks for the rest of the wait time that is stored in the data directory. Later starts do not wait. */
     public void await(ServerLog log) throws InterruptedException {
         Path file = dir.leaseWait();
-        if (!Files.exists(file)) {
-            return;
-        }
+
         try {
             Duration remaining = Duration.ofMillis(
                             Long.parseLong(Files.readString(file).strip()))
