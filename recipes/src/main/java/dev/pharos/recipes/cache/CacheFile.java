@@ -39,12 +39,18 @@ import java.util.zip.CheckedOutputStream;
 final class CacheFile {
     private static final System.Logger LOG = System.getLogger(CacheFile.class.getName());
     private static final long DELAY_SECONDS = 1;
+
+    /** Shorter than self-preservation, which ignores an older file. */
+    private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(5);
+
     private static final byte[] MAGIC = "pharos-cache-1".getBytes(US_ASCII);
 
     private final Path file;
 
     /** Runs the periodic writes. */
     private final Executor executor;
+
+    private volatile Instant savedAt = Instant.now();
 
     private boolean scheduled;
     private boolean closed;
@@ -75,6 +81,13 @@ final class CacheFile {
         }
     }
 
+    /** Saves an unchanged snapshot now and then, so that it does not look outdated after a crash. */
+    void refresh(Supplier<SavedSnapshot> newest) {
+        if (newest.get().at().isAfter(savedAt.plus(REFRESH_INTERVAL))) {
+            schedule(newest);
+        }
+    }
+
     private synchronized boolean startWrite() {
         scheduled = false;
         return !closed;
@@ -92,6 +105,7 @@ final class CacheFile {
     }
 
     private synchronized void save(SavedSnapshot saved) {
+        savedAt = saved.at();
         try {
             DurableFiles.replacePrivate(file, raw -> {
                 CheckedOutputStream checked = new CheckedOutputStream(raw, new CRC32C());

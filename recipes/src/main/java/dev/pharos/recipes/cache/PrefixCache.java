@@ -487,6 +487,7 @@ public final class PrefixCache implements AutoCloseable {
 
     /** A watch on etcd doesn't report that nothing has changed, so the cache has to poll. */
     private void check() {
+        file.ifPresent(cacheFile -> cacheFile.refresh(this::toSave));
         long requestedAt = System.nanoTime();
         if (requestedAt - InternalWatchers.confirmedAt(watcher).orElse(openedAt)
                 < CallHeaders.MAX_CONFIRMATION_GAP.toNanos()) {

@@ -15,6 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 final class PrefixCacheTest extends OwnServerTestBase {
@@ -195,5 +198,17 @@ final class PrefixCacheTest extends OwnServerTestBase {
         try (PrefixCache cache = PrefixCache.open(client, "a/", file)) {
             assertThat(cache.snapshot().size()).isZero();
         }
+    }
+
+    @Test
+    void the_file_of_a_quiet_prefix_records_that_it_is_still_current(@TempDir Path directory) {
+        CacheFile file = new CacheFile(directory.resolve("cache"), client);
+        Instant later = Instant.now().plus(Duration.ofMinutes(6)).truncatedTo(ChronoUnit.MILLIS);
+
+        file.refresh(() -> new CacheFile.SavedSnapshot(PrefixSnapshot.EMPTY, Instant.now()));
+        file.refresh(() -> new CacheFile.SavedSnapshot(PrefixSnapshot.EMPTY, later));
+
+        Await.until(() -> file.load().isPresent());
+        assertThat(file.load().orElseThrow().at()).isEqualTo(later);
     }
 }
