@@ -117,8 +117,13 @@ final class NodeAgent {
                 : discovery.advertisedAddress().host();
 
         own(background::shutdownNow);
-        ServiceDefinitionDirectory files = own(
-                new ServiceDefinitionDirectory(options.servicesDir, defaults(host), discovery, failing, background));
+        ServiceDefinitionDirectory files = own(new ServiceDefinitionDirectory(
+                options.servicesDir,
+                options.dataDir.resolve("last-valid-definitions"),
+                defaults(host),
+                discovery,
+                failing,
+                background));
         Optional<LocalServices> registered = options.compatibility.isOn()
                 ? openCompatibilityApis(urls, sites, client, host, discovery)
                 : Optional.empty();

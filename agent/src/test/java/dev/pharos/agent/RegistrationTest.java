@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
+import dev.pharos.client.kv.Delete;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.formats.internal.ApplicationRole.Grant;
@@ -210,6 +211,24 @@ class RegistrationTest {
                         () -> assertThat(agent.call("GET", "/health", "").statusCode())
                                 .isEqualTo(200));
             }
+        }
+    }
+
+    @Test
+    void the_last_valid_definition_outlasts_a_restart() throws Exception {
+        TestAgent agent = TestAgent.in(folder);
+        try (ServerSocket program = program()) {
+            for (String text : List.of("name: legacy\nport: " + program.getLocalPort(), "prot: 1")) {
+                agent.define("legacy.yaml", text);
+                AgentLifecycle running = agent.start(cluster.endpoint(), credentials);
+                try (running) {
+                    TestAgent.await(() -> assertThat(
+                                    agent.call("GET", "/v1/services", "").body())
+                            .contains("\"registered\""));
+                }
+            }
+        } finally {
+            client.kv().delete(Delete.prefix("discovery/legacy/"));
         }
     }
 }

@@ -13,6 +13,8 @@ import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.ServiceInstance;
+import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.platform.PlatformFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger.Level;
@@ -50,6 +52,7 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
     private static final Pattern FILE_NAME = Pattern.compile("([^.].*)\\.(?:yaml|yml|json)");
 
     private final Path directory;
+    private final Path copies;
     private final ServiceDefinition.Defaults defaults;
     private final DiscoveryClient discovery;
     private final FailingInstances failing;
@@ -92,14 +95,21 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
         }
     }
 
-    /** @param background deregisters instances, which blocks */
+    /**
+     * Creates an instance that reads nothing until the first scan.
+     *
+     * @param copies the directory in which the last valid version of each file outlasts a restart
+     * @param background deregisters instances, which blocks
+     */
     public ServiceDefinitionDirectory(
             Path directory,
+            Path copies,
             ServiceDefinition.Defaults defaults,
             DiscoveryClient discovery,
             FailingInstances failing,
             Executor background) {
         this.directory = directory;
+        this.copies = copies;
         this.defaults = defaults;
         this.discovery = discovery;
         this.failing = failing;
@@ -127,6 +137,7 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
                 checked.deregister(background);
             });
             released.clear();
+            deleteObsoleteCopies(files.keySet());
             lastFailure = "";
         } catch (IOException | RuntimeException unreadable) {
             if (!lastFailure.equals(unreadable.toString())) {
@@ -201,15 +212,43 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
                 ServiceDefinition next = ServiceDefinition.parse(text, labelOf(name), defaults);
                 definitions.put(name, new Definition(text, "", Optional.of(apply(name, next, before.checked()))));
                 LOG.log(Level.INFO, "registering {0}", file);
+                saveCopy(name, bytes);
             }
         } catch (IOException | IllegalArgumentException invalid) {
             String error = invalid instanceof IOException ? invalid.toString() : String.valueOf(invalid.getMessage());
-            definitions.put(name, new Definition(text, error, before.checked()));
+            Optional<CheckedInstance> checked = definitions.containsKey(name) ? before.checked() : applyCopy(name);
+            definitions.put(name, new Definition(text, error, checked));
             if (!error.equals(before.error())) {
-                String outcome = before.checked().isPresent()
-                        ? "its last valid version remains in use"
-                        : "its service is not registered";
+                String outcome =
+                        checked.isPresent() ? "its last valid version remains in use" : "its service is not registered";
                 LOG.log(Level.WARNING, "{0} is invalid, so {1}: {2}", file, outcome, error);
+            }
+        }
+    }
+
+    private void saveCopy(String name, byte[] content) {
+        try {
+            PlatformFiles.createPrivateDirectories(copies);
+            DurableFiles.replacePrivate(copies.resolve(name), out -> out.write(content));
+        } catch (IOException unwritable) {
+            LOG.log(Level.WARNING, "cannot save the last valid version of {0}: {1}", name, unwritable);
+        }
+    }
+
+    @GuardedBy("this")
+    private Optional<CheckedInstance> applyCopy(String name) {
+        try {
+            String text = Files.readString(copies.resolve(name));
+            return Optional.of(apply(name, ServiceDefinition.parse(text, labelOf(name), defaults), Optional.empty()));
+        } catch (IOException | IllegalArgumentException unusable) {
+            return Optional.empty();
+        }
+    }
+
+    private void deleteObsoleteCopies(Set<String> names) throws IOException {
+        for (String copy : Objects.requireNonNullElse(copies.toFile().list(), new String[0])) {
+            if (!names.contains(copy)) {
+                Files.delete(copies.resolve(copy));
             }
         }
     }
