@@ -1,7 +1,10 @@
 package dev.pharos.agent;
 
 import static dev.pharos.wire.internal.DetachedFutures.repeat;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import dev.pharos.agent.compat.CompatibilityServer;
 import dev.pharos.agent.compat.consul.ConsulApi;
 import dev.pharos.agent.compat.consul.LocalServices;
@@ -23,14 +26,19 @@ import dev.pharos.agent.registration.ServiceDefinition;
 import dev.pharos.agent.registration.ServiceDefinitionDirectory;
 import dev.pharos.agent.sites.ImportLink;
 import dev.pharos.client.Client;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.registration.AdvertisedAddress;
+import dev.pharos.discovery.registration.InternalRegistrations;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.InstanceAttributes;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.runtime.http.HttpService;
 import dev.pharos.runtime.process.ToolMetrics;
+import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.internal.platform.PlatformFiles;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -41,6 +49,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -96,13 +105,14 @@ final class NodeAgent {
         lockDataDir();
         Optional<EtcdProxy> proxy = openEndpoint(urls);
         Client client = own(options.cluster.connect(urls));
-        SiteIndexes sites = openSites(client);
+        Path copies = prepareCopies(client, urls);
+        SiteIndexes sites = openSites(client, copies);
         ServiceIndex index = sites.local();
         startLinks(imports, client);
         List<DnsZone> zones = new ArrayList<>();
         options.domains.forEach(
                 domain -> zones.add(new ServiceZone(domain, sites, options.dns(), failing::failureReason)));
-        zones.addAll(openSkyDns(client, index));
+        zones.addAll(openSkyDns(client, index, copies));
         InetAddress ownAddress = dnsAddress
                 .map(InetSocketAddress::getAddress)
                 .filter(address -> !address.isAnyLocalAddress())
@@ -112,9 +122,7 @@ final class NodeAgent {
         // It ends with its client. Closing it would deregister the instances, which must outlast a restart.
         DiscoveryClient discovery =
                 DiscoveryClient.of(client, DiscoveryOptions.defaults().withKeys(keys));
-        String host = options.advertiseHost != null
-                ? options.advertiseHost
-                : discovery.advertisedAddress().host();
+        String host = options.advertiseHost != null ? options.advertiseHost : detectHost(client);
 
         own(background::shutdownNow);
         ServiceDefinitionDirectory files = own(new ServiceDefinitionDirectory(
@@ -221,6 +229,46 @@ final class NodeAgent {
         }
     }
 
+    /** Fails with a status after which a supervisor starts the agent again. */
+    private static String detectHost(Client client) throws IOException {
+        AdvertisedAddress address = AdvertisedAddress.detect(client.endpoints());
+        if (InternalRegistrations.isUnusableFor(address, client.endpoints())) {
+            throw new IOException("cannot detect the address of local services: " + address.reason()
+                    + "; start the agent when the network is up, or set --advertise-host");
+        }
+        return address.host();
+    }
+
+    /**
+     * Returns the directory for the copies of the cluster's keys. If all endpoints are new, the copies may be those of
+     * another cluster, so they are discarded, unless an outage leaves nothing better. The cluster's ID would not tell,
+     * because a restore changes it too.
+     */
+    private Path prepareCopies(Client client, String urls) throws IOException {
+        Path copies = Files.createDirectories(options.dataDir.resolve("copies"));
+        Path source = options.dataDir.resolve("copies.source");
+        List<String> endpoints = List.of(urls.split(",", -1));
+        List<String> earlier = Files.exists(source) ? Files.readAllLines(source) : List.of();
+        if (!earlier.isEmpty() && Collections.disjoint(earlier, endpoints)) {
+            try {
+                client.kv().get(Get.prefix(keys.rootPrefix()).countOnly());
+            } catch (CallFailedException unavailable) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "using the copy of the registry at {0}, because {1} cannot be read",
+                        earlier,
+                        urls);
+                return copies;
+            }
+            MoreFiles.deleteDirectoryContents(copies, RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+        if (!earlier.equals(endpoints)) {
+            DurableFiles.replacePrivate(
+                    source, out -> out.write(String.join("\n", endpoints).getBytes(UTF_8)));
+        }
+        return copies;
+    }
+
     private Path savedDir() {
         return options.dataDir.resolve("consul");
     }
@@ -243,7 +291,7 @@ final class NodeAgent {
         }
     }
 
-    private SiteIndexes openSites(Client client) throws IOException {
+    private SiteIndexes openSites(Client client, Path copies) throws IOException {
         if (options.maxCopiedKeys < 0) {
             throw new IllegalArgumentException(
                     "--copy-up-to must not be negative; use 0 to always load services on demand");
@@ -256,7 +304,7 @@ final class NodeAgent {
                 client,
                 Optional.ofNullable(options.site),
                 keys,
-                options.dataDir,
+                copies,
                 maxCopiedKeys,
                 parts.memory().registry(options.compatibility.isOn()),
                 own(new DelegatedAcks(client, keys, timer))));
@@ -290,13 +338,13 @@ final class NodeAgent {
         return options.node != null ? options.node : AgentLifecycle.hostName();
     }
 
-    private List<DnsZone> openSkyDns(Client client, ServiceIndex index) {
+    private List<DnsZone> openSkyDns(Client client, ServiceIndex index, Path copies) {
         List<Name> domains = Objects.requireNonNullElse(options.skyDnsDomains, List.of());
         if (domains.isEmpty() && options.skyDnsPublished == null) {
             return List.of();
         }
         String path = options.skyDnsPath.replaceFirst("/+$", "");
-        PrefixCache records = own(PrefixCache.open(client, path + "/", options.dataDir.resolve("skydns.records")));
+        PrefixCache records = own(PrefixCache.open(client, path + "/", copies.resolve("skydns.records")));
 
         if (options.skyDnsPublished != null) {
             own(new SkyDnsPublisher(

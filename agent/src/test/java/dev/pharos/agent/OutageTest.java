@@ -9,11 +9,14 @@ import dev.pharos.agent.RawClient.WatchStream;
 import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.jvm.TestJvm;
+import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.wire.proto.mvccpb.Event;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -132,5 +135,40 @@ class OutageTest {
                 }
             }
         }
+    }
+
+    @Test
+    void the_instances_of_another_cluster_are_not_preserved(@TempDir Path folder) throws Exception {
+        TestAgent agent = TestAgent.in(folder);
+        try (LocalCluster staging = LocalCluster.start(folder.resolve("staging"));
+                LocalCluster production = LocalCluster.start(folder.resolve("production"));
+                Client client = Client.connect(staging.endpoint())) {
+            for (String id : List.of("a", "b", "c")) {
+                client.kv()
+                        .put(
+                                "discovery/orders/instances/" + id,
+                                "{host:'127.0.0.1',ports:{p:" + agent.httpPort() + "}}");
+            }
+            AgentLifecycle first = agent.start(staging.endpoint());
+            try (first) {
+                agent.awaitAnswer(NAME, Type.A, "127.0.0.1");
+            }
+
+            AgentLifecycle second = agent.start(production.endpoint());
+            try (second) {
+                assertThat(agent.lookUp(NAME, Type.A)).doesNotContain("127.0.0.1");
+                agent.awaitAnswer(NAME, Type.A, "NXDOMAIN");
+            }
+        }
+    }
+
+    @Test
+    void without_a_network_the_agent_does_not_advertise_a_loopback_address(@TempDir Path folder) throws Exception {
+        List<String> command = new ArrayList<>(
+                List.of(Prerequisites.program("unshare").toString(), "--map-root-user", "--net", "timeout", "60"));
+        command.addAll(TestJvm.program(AgentMain.class.getName()));
+        command.addAll(List.of("--endpoints=192.0.2.7:2379", "--listen-addr=off", "--data-dir=" + folder));
+
+        assertThat(TestAgent.run(command.toArray(String[]::new))).contains("set --advertise-host");
     }
 }

@@ -68,8 +68,18 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
 
     /** @throws IllegalStateException if a port is wanted, and the system does not show the sockets of this process */
     DetectedAddress detect(RegistrationRequest request) {
-        String host = request.host()
-                .orElseGet(() -> AdvertisedAddress.detect(registry).host());
+        if (request.host().isPresent()) {
+            return detect(request, request.host().get());
+        }
+        AdvertisedAddress address = AdvertisedAddress.detect(registry);
+        return address.isUnusableFor(registry)
+                ? new DetectedAddress(
+                        address.host(),
+                        address.reason() + "; start the application after the network, or specify the host")
+                : detect(request, address.host());
+    }
+
+    private DetectedAddress detect(RegistrationRequest request, String host) {
         if (request.isPortWanted()) {
             return detectPort(request, host);
         }

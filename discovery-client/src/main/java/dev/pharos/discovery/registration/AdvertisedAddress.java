@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The address at which other machines can most likely reach this machine.
@@ -51,26 +52,35 @@ public record AdvertisedAddress(String host, String reason) {
                         sourceTowards(endpoint.host(), endpoint.port()).isLoopbackAddress());
     }
 
+    /** Whether the network is down, so that the address is a loopback address although the registry is elsewhere. */
+    boolean isUnusableFor(List<Endpoint> registry) {
+        return isLoopback(host)
+                && registry.stream()
+                        .allMatch(endpoint -> endpoint.path().isEmpty()
+                                && routeTo(endpoint.host(), endpoint.port()).isEmpty());
+    }
+
     /** Whether the host is a loopback address. Doesn't query DNS. */
     static boolean isLoopback(String host) {
         return host.equals("localhost") || host.startsWith("127.") || host.equals("::1");
     }
 
-    /**
-     * Returns the source address that the system chooses for a connected datagram socket; loopback if there is no
-     * route.
-     */
     private static InetAddress sourceTowards(String host, int port) {
+        return routeTo(host, port).orElse(InetAddress.getLoopbackAddress());
+    }
+
+    /** Returns the source address that the system chooses for a connected datagram socket. */
+    private static Optional<InetAddress> routeTo(String host, int port) {
         InetSocketAddress target = new InetSocketAddress(host, port);
         try (DatagramChannel channel = DatagramChannel.open()) {
             if (!target.isUnresolved()) {
                 channel.connect(target);
-                return ((InetSocketAddress) channel.getLocalAddress()).getAddress();
+                return Optional.of(((InetSocketAddress) channel.getLocalAddress()).getAddress());
             }
         } catch (IOException unreachable) {
             // There may be a route to another address.
         }
-        return InetAddress.getLoopbackAddress();
+        return Optional.empty();
     }
 
     private static String text(InetAddress address) {

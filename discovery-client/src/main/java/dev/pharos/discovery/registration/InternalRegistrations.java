@@ -1,10 +1,12 @@
 package dev.pharos.discovery.registration;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.model.Endpoint;
 import dev.pharos.discovery.internal.SharedSessions;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.wire.Internal;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -27,5 +29,9 @@ public final class InternalRegistrations {
 
     public static CompletableFuture<Void> whenClosed(Registration registration) {
         return registration.whenClosed();
+    }
+
+    public static boolean isUnusableFor(AdvertisedAddress address, List<Endpoint> registry) {
+        return address.isUnusableFor(registry);
     }
 }
