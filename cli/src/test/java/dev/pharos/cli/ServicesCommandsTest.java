@@ -200,11 +200,14 @@ final class ServicesCommandsTest {
         client.kv().put("discovery.consumers/orders/1", "57 preserving");
         client.kv().put("discovery.consumers/orders/2", "57");
         client.kv().put("discovery.consumers/gone/1", "57 preserving");
-        String held = " of 2 consumers preserve instances that the registry has lost\n";
-        assertThat(run("list", "orders").err()).isEqualTo("orders: 1" + held);
-        assertThat(runSuccessfully("show", "orders")).contains("consumers  2; 1" + held);
-        assertThat(run("show", "orders", "x").err())
-                .endsWith("known instances: a, b; 1" + held.stripTrailing() + "; drain those with --ahead\n");
+        put("orders/instances/lost", "{host:'10.0.0.9',ports:{http:80}}");
+        client.kv().delete("discovery/orders/instances/lost");
+        String summary = "1 of 2 consumers preserve instances that the registry has lost";
+        assertThat(run("list", "orders").err()).startsWith("orders: " + summary + "; lost most recently: lost");
+        assertThat(runSuccessfully("show", "orders")).contains("2; " + summary + "\n");
+        assertThat(run("drain", "orders", "typo").err()).contains("known instances: a, b; " + summary);
+        runSuccessfully("drain", "orders", "lost");
+        assertThat(client.kv().get("discovery/orders/overrides/lost")).isPresent();
         assertThat(run("list", "gone").err())
                 .contains("Error: the registry has no service gone;", "; 1 of 1 consumers preserve");
         client.kv().delete(Delete.prefix("discovery.consumers/"));
@@ -407,5 +410,21 @@ final class ServicesCommandsTest {
                                 cluster.endpoint())
                         .out())
                 .contains("orders");
+    }
+
+    @Test
+    void a_reset_fails_if_the_instance_stays_in_maintenance() throws InterruptedException {
+        put("orders/instances/a", "{host:'10.0.0.1',ports:{http:80},status:'maintenance'}");
+
+        ProgramResult reset = run("reset", "orders", "a");
+
+        assertThat(reset.status()).isOne();
+        assertThat(reset.err()).contains("reports maintenance itself");
+    }
+
+    @Test
+    void failover_without_a_minimum_causes_a_warning() throws InterruptedException {
+        assertThat(run("settings", "orders", "failover=west").err()).contains("min-instances=NUMBER");
+        runSuccessfully("settings", "orders", "min-instances=2");
     }
 }

@@ -75,9 +75,8 @@ final class InstanceCommands {
             String id = positional.get(1);
             context.requireNames(service, id);
             Optional<InstanceRecord> before = command.arguments().isTrue("ahead")
-                    ? context.registry()
-                            .service(service)
-                            .map(known -> known.recordsById().get(id))
+                            || context.preservedIds(service).contains(id)
+                    ? find(context, service, id)
                     : Optional.of(context.instance(service, id));
             long revision = before.filter(
                             record -> status.equals(DRAINING) && time.isEmpty() && hasPermanently(record, override))
@@ -165,7 +164,26 @@ final class InstanceCommands {
                 context.instance(service, id);
             }
             print(context, service, id);
+            requireNoOwnMaintenance(context, service, id);
         }
+    }
+
+    /** An operator who resets an instance expects it to get calls again. */
+    private static void requireNoOwnMaintenance(ServicesContext context, String service, String id) {
+        if (find(context, service, id)
+                .flatMap(InstanceRecord::reported)
+                .filter(instance -> instance.status() == InstanceStatus.MAINTENANCE)
+                .isPresent()) {
+            throw ExitException.escapedError(service + "/" + id
+                    + " has no override now, but reports maintenance itself. End that where it was set:"
+                    + " in the application, or through the Consul or Eureka API of its agent");
+        }
+    }
+
+    private static Optional<InstanceRecord> find(ServicesContext context, String service, String id) {
+        return context.registry()
+                .service(service)
+                .map(known -> known.recordsById().get(id));
     }
 
     /** Prints an instance after a change, unless nothing is left of it. Warns if no instance is available any more. */

@@ -68,7 +68,7 @@ public final class ServiceCommands {
                         () -> RegistryJson.list(service.records(), RegistryJson::of));
                 ConsumerSummary summary = context.registry().consumers(service.name());
                 if (summary.preservingCount() > 0) {
-                    context.warn(service.name() + ": " + summary.text());
+                    context.warn(service.name() + ": " + context.describePreserved(service.name(), summary));
                 }
             }
         }
@@ -159,6 +159,11 @@ public final class ServiceCommands {
             context.print(
                     () -> settings.values().isEmpty() ? "" : formatSettings(settings, "\n") + "\n",
                     () -> RegistryJson.of(settings));
+            FailoverPolicy policy = FailoverPolicy.of(settings);
+            if (!changes.isEmpty() && policy.usesOtherSites() && policy.minInstances() == 0) {
+                context.warn("If instances crash, this site keeps all calls until the last one is gone."
+                        + " To fail over sooner, also set min-instances=NUMBER.");
+            }
         }
     }
 

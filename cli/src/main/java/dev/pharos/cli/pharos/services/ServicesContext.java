@@ -3,6 +3,7 @@ package dev.pharos.cli.pharos.services;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import dev.pharos.cli.frame.CommonFlags;
 import dev.pharos.cli.frame.Flag;
 import dev.pharos.cli.frame.PasswordPrompt;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -281,7 +283,36 @@ public final class ServicesContext implements AutoCloseable {
     private ExitException notFound(String service, String text) {
         ConsumerSummary summary = registry().consumers(service);
         return ExitException.error(ByteText.ofUnicode(
-                text + (summary.preservingCount() == 0 ? "" : "; " + summary.text() + "; drain those with --ahead")));
+                text + (summary.preservingCount() == 0 ? "" : "; " + describePreserved(service, summary))));
+    }
+
+    String describePreserved(String service, ConsumerSummary summary) {
+        List<String> ids = preservedIds(service);
+        return summary.text()
+                + (ids.isEmpty()
+                        ? "; drain those with --ahead"
+                        : "; lost most recently: " + TerminalText.firstOf(ids, MAX_LISTED_IDS));
+    }
+
+    /** Returns the instances that consumers may be preserving, newest first. Only a member knows which were lost. */
+    List<String> preservedIds(String service) {
+        if (registry().consumers(service).preservingCount() == 0) {
+            return List.of();
+        }
+        Map<String, String> lastCauses = new LinkedHashMap<>();
+        try {
+            JsonObject page =
+                    new ConsoleApiClient(this).get("services", Map.of("registry", keys.root(), "service", service));
+            ConsoleApiClient.objects(page, "events")
+                    .forEach(event -> lastCauses.putIfAbsent(
+                            event.get("id").getAsString(), event.get("cause").getAsString()));
+        } catch (ExitException noMember) {
+            return List.of();
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+        lastCauses.values().retainAll(Set.of("expired", "revoked", "removed"));
+        return List.copyOf(lastCauses.keySet());
     }
 
     /** Prints a result in the requested format. */
