@@ -400,6 +400,20 @@ final class AdviceTest {
         orders.awaitPick(Await.TIMEOUT);
     }
 
+    @Test
+    void a_grant_that_leaves_more_access_than_it_names_says_so() throws Exception {
+        startSecured(1);
+        succeed("etcdctl role add team");
+        succeed("etcdctl role grant-permission team read a");
+        succeed("etcdctl role grant-permission team readwrite a --prefix");
+        String grant = "etcdctl role grant-permission team read a --prefix";
+
+        assertThat(run(grant, Map.of()).err()).contains("earlier READWRITE");
+
+        succeed("etcdctl role revoke-permission team a --prefix");
+        assertThat(run(grant, Map.of()).err()).isEmpty();
+    }
+
     private void grant(String message, String role) throws InterruptedException {
         succeed(commandIn(message, "etcdctl role grant-permission").replace("ROLE", role));
     }

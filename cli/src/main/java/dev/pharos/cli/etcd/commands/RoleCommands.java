@@ -95,6 +95,26 @@ public final class RoleCommands {
                 .build();
         Message response = command.await(command.rpc().auth().grantPermission(request, command.unlimited()));
         command.format().confirm(response, "Role " + positional.get(0) + " updated");
+        if (type != Permission.Type.READWRITE) {
+            warnOfEarlierGrant(command, request);
+        }
+    }
+
+    /** A grant replaces only the first permission with the same key. All members must apply it as etcd does. */
+    private static void warnOfEarlierGrant(RunningCommand command, AuthRoleGrantPermissionRequest grant)
+            throws InterruptedException {
+        Permission wanted = grant.getPerm();
+        AuthRoleGetRequest query =
+                AuthRoleGetRequest.newBuilder().setRole(grant.getName()).build();
+        command.await(command.rpc().auth().role(query, command.unlimited())).getPermList().stream()
+                .filter(other -> other.getKey().equals(wanted.getKey())
+                        && other.getRangeEnd().equals(wanted.getRangeEnd())
+                        && other.getPermType() != wanted.getPermType())
+                .findAny()
+                .ifPresent(
+                        other -> command.printDiagnostic(
+                                "Warning: the role still has an earlier " + other.getPermType()
+                                        + " permission for these keys. To remove it, revoke the permission, and then grant it again."));
     }
 
     private static Permission.Type type(String word) {
