@@ -1,6 +1,7 @@
 package dev.pharos.cli.frame;
 
 import dev.pharos.cli.frame.ArgumentParser.UsageException;
+import dev.pharos.runtime.text.TerminalText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -146,30 +147,13 @@ public final class CommandFinder {
         StringBuilder text = new StringBuilder("unknown command \"" + name + "\" for \"" + program + "\"");
         String lower = name.toLowerCase(Locale.ROOT);
         List<String> similar = subcommands("").stream()
-                .filter(each -> each.startsWith(lower) || editDistance(each, lower) <= MAX_SUGGESTION_DISTANCE)
+                .filter(each ->
+                        each.startsWith(lower) || TerminalText.editDistance(each, lower) <= MAX_SUGGESTION_DISTANCE)
                 .toList();
         if (!similar.isEmpty()) {
             text.append("\n\nDid you mean this?\n");
             similar.forEach(each -> text.append('\t').append(each).append('\n'));
         }
         return text.toString();
-    }
-
-    /** The Levenshtein distance. */
-    private static int editDistance(String one, String other) {
-        int[] row = new int[other.length() + 1];
-        for (int j = 0; j < row.length; j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= one.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j < row.length; j++) {
-                int substitution = diagonal + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(substitution, 1 + Math.min(row[j], row[j - 1]));
-            }
-        }
-        return row[other.length()];
     }
 }

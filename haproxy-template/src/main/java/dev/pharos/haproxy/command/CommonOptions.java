@@ -1,12 +1,23 @@
 package dev.pharos.haproxy.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.Gson;
 import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
+import dev.pharos.haproxy.files.AtomicFileWriter;
+import dev.pharos.haproxy.files.StateDirectory;
 import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.runtime.SyncTarget;
 import dev.pharos.haproxy.sync.Synchronizer.SyncPipeline;
 import dev.pharos.runtime.process.DynamicOptions;
+import dev.pharos.wire.internal.DurableFiles;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,6 +61,56 @@ final class CommonOptions {
                 program.stats != null
                         ? program.stats
                         : files.socket("haproxy-stats.sock").toString());
+    }
+
+    /** The options that determine the content of the files, with absolute paths. */
+    private record Rendering(
+            List<String> templates,
+            Map<String, String> set,
+            List<String> rawServices,
+            List<String> rawKeyPrefixes,
+            String registryPrefix,
+            @Nullable String clusterPort,
+            @Nullable String stats) {}
+
+    void saveRendering(StateDirectory state) {
+        List<String> templates = files.templates().stream()
+                .map(template -> template.name() + ":" + template.target())
+                .toList();
+        Rendering rendering = new Rendering(
+                templates,
+                files.set,
+                files.rawServices,
+                files.rawKeyPrefixes,
+                registry.registryPrefix,
+                registry.clusterPort,
+                program.stats);
+        try {
+            DurableFiles.replacePrivate(
+                    state.options(),
+                    out -> out.write(new Gson().toJson(rendering).getBytes(UTF_8)));
+        } catch (IOException unwritable) {
+            System.getLogger(CommonOptions.class.getName())
+                    .log(System.Logger.Level.WARNING, "cannot save the options for explain: {0}", unwritable);
+        }
+    }
+
+    /** Takes the options that this command lacks from the last {@code run} with the same state. */
+    void restoreRendering(Predicate<String> isMissing) throws IOException {
+        AtomicFileWriter.read(files.state().options())
+                .map(json -> new Gson().fromJson(json, Rendering.class))
+                .ifPresent(saved -> {
+                    files.templates = isMissing.test("--template") ? saved.templates() : files.templates;
+                    files.set = isMissing.test("--set") ? saved.set() : files.set;
+                    files.rawServices =
+                            isMissing.test("--allow-raw-settings") ? saved.rawServices() : files.rawServices;
+                    files.rawKeyPrefixes =
+                            isMissing.test("--allow-raw-keys") ? saved.rawKeyPrefixes() : files.rawKeyPrefixes;
+                    registry.registryPrefix =
+                            isMissing.test("--registry-prefix") ? saved.registryPrefix() : registry.registryPrefix;
+                    registry.clusterPort = registry.clusterPort == null ? saved.clusterPort() : registry.clusterPort;
+                    program.stats = program.stats == null ? saved.stats() : program.stats;
+                });
     }
 
     SyncPipeline pipeline(SyncTarget target) {

@@ -128,7 +128,7 @@ final class FileOptions {
                 templates(), options, System.getenv(), new InputFilter(Set.copyOf(rawServices), rawKeyPrefixes));
     }
 
-    private List<Template> templates() {
+    List<Template> templates() {
         if (templates.isEmpty()) {
             return List.of(new Template(Template.BUILT_IN + "haproxy.cfg", config()));
         }

@@ -5,6 +5,7 @@ import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
+import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.haproxy.command.RenderPreview.Preview;
 import dev.pharos.haproxy.files.AtomicFileWriter;
@@ -16,6 +17,7 @@ import dev.pharos.haproxy.files.StateDirectory;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.registry.RegistrySource;
+import dev.pharos.haproxy.registry.SettingTypes;
 import dev.pharos.haproxy.runtime.SyncTarget;
 import dev.pharos.haproxy.status.StatusReport;
 import dev.pharos.haproxy.sync.SyncStatus;
@@ -35,6 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -149,6 +152,8 @@ public final class HaproxyTemplateCommands {
 
         @Override
         int run(PrintWriter out) throws Exception {
+            options.restoreRendering(
+                    name -> !spec.commandLine().getParseResult().hasMatchedOption(name));
             try (RenderPreview preview = new RenderPreview(options)) {
                 Preview rendered = preview.render(options.timeout);
                 RegistrySnapshot snapshot = rendered.snapshot();
@@ -160,6 +165,9 @@ public final class HaproxyTemplateCommands {
                 }
                 out.println(service + ": " + serviceSnapshot);
                 conflict(rendered).ifPresent(reason -> out.println("conflict: " + reason));
+                omittedWords(serviceSnapshot)
+                        .forEach(word -> out.println(
+                                "hidden from templates, because it is not one word: " + TerminalText.line(word)));
                 DiscoveryKeys keys = new DiscoveryKeys(options.registry.registryPrefix);
                 for (KeyValue pair :
                         preview.registry().catalog().rawSnapshot().withPrefix(keys.servicePrefix(service))) {
@@ -188,6 +196,14 @@ public final class HaproxyTemplateCommands {
                     ? Optional.of(found)
                     : StatusReport.conflict(
                             AtomicFileWriter.read(options.files.state().status()), service);
+        }
+
+        private static Stream<String> omittedWords(ServiceSnapshot service) {
+            return service.instances().stream()
+                    .map(ServiceInstance::attributes)
+                    .flatMap(all -> Stream.concat(Stream.of(all.zone(), all.version()), all.tags().stream()))
+                    .filter(text -> !text.isEmpty() && !SettingTypes.isWord(text))
+                    .distinct();
         }
 
         private static List<String> missing(RenderPreview preview, Preview rendered, RegistrySnapshot without) {

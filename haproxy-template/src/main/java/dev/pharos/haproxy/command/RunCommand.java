@@ -148,6 +148,7 @@ final class RunCommand extends HaproxyTemplateCommands.Subcommand {
     }
 
     private int follow(StateDirectory state) throws IOException, InterruptedException {
+        options.saveRendering(state);
         Debouncer debouncer = new Debouncer(quiet, max);
         SyncStatus syncStatus = new SyncStatus();
         try (Client client = options.connect();

@@ -21,6 +21,7 @@ import java.util.Optional;
  *   registry/      the last state of the registry, and the instances that are preserved
  *   pinned         the number of the generation that stays in effect regardless of the registry
  *   status.json    the status, for people and tools
+ *   options.json   the options of the last run, for explain
  *   lock           held while files change
  *   exec.lock      held by a process that runs its own HAProxy
  * </pre>
@@ -66,6 +67,10 @@ public final class StateDirectory {
     /** Returns the directory of the registry's state, for commands that only read it. It may not exist yet. */
     public static Path registry(Path state) {
         return state.resolve("registry");
+    }
+
+    public Path options() {
+        return directory.resolve("options.json");
     }
 
     public Path status() {

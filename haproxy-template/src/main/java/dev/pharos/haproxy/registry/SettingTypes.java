@@ -3,8 +3,12 @@ package dev.pharos.haproxy.registry;
 import static java.util.Map.entry;
 
 import dev.pharos.formats.registry.ServiceSettings;
+import dev.pharos.runtime.text.TerminalText;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -22,6 +26,7 @@ public final class SettingTypes {
     private static final int MAX_CHARS = 255;
     private static final int MAX_ITEMS = 100;
     private static final int MAX_SHOWN_CHARS = 40;
+    private static final int CHARS_PER_TYPO = 5;
 
     /** HAProxy counts milliseconds in 31 bits. */
     private static final long MAX_MILLIS = 24 * 86_400_000L;
@@ -111,11 +116,23 @@ public final class SettingTypes {
                 }
             } else if (type.accepts(value)) {
                 valid.put(name, value);
+                findIntended(name)
+                        .ifPresent(intended -> onIgnored.accept(
+                                "the setting %s is unknown; did you mean %s?".formatted(name, intended)));
             } else if (!value.isEmpty()) {
                 onIgnored.accept("the setting %s is ignored: %s".formatted(name, explain(service, type, value)));
             }
         });
         return new ServiceSettings(valid);
+    }
+
+    /** A custom template may use any name, so only a name that is very close to a known one counts as misspelled. */
+    private static Optional<String> findIntended(String name) {
+        return TYPES.keySet().stream()
+                .filter(known -> !TYPES.containsKey(name)
+                        && TerminalText.editDistance(known, name.toLowerCase(Locale.ROOT))
+                                <= known.length() / CHARS_PER_TYPO)
+                .min(Comparator.naturalOrder());
     }
 
     /** Doesn't show the values of raw and unknown settings, which may have passwords. */

@@ -2,9 +2,14 @@ package dev.pharos.haproxy.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.client.Client;
+import dev.pharos.server.embedded.LocalCluster;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,5 +33,28 @@ final class HaproxyTemplateCommandsTest {
 
         assertThat(HaproxyTemplateCommands.execute(words, out, out)).isEqualTo(status);
         assertThat(output.toString()).contains(reason);
+    }
+
+    @Test
+    void explain_uses_the_options_of_the_last_run_and_names_what_is_ignored(@TempDir Path home) throws Exception {
+        Path template = Files.writeString(
+                home.resolve("template"), "{% for s in services() %}{{ options.word }} {{ s.name }}\n{% endfor %}");
+        try (LocalCluster cluster = LocalCluster.start(home.resolve("server"));
+                Client client = Client.connect(cluster.endpoint())) {
+            client.kv().put("edge/orders/instances/a", "{host:'10.0.0.1',ports:{http:80},tags:['two words']}");
+            client.kv().put("edge/orders/settings", "{balanse:'first'}");
+            StringWriter output = new StringWriter();
+            PrintWriter out = new PrintWriter(output, true);
+
+            for (String line : List.of(
+                    "run --once --check=true --reload=true --registry-prefix=edge --set word=hello --template "
+                            + template,
+                    "explain orders")) {
+                HaproxyTemplateCommands.execute(
+                        (line + " --endpoints=" + cluster.endpoint() + " --home=" + home).split(" "), out, out);
+            }
+
+            assertThat(output.toString()).contains("hello orders", "did you mean balance?", "not one word: two words");
+        }
     }
 }

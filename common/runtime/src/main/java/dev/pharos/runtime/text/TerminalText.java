@@ -54,4 +54,22 @@ public final class TerminalText {
                         .mapToObj(unit -> "\\\\u%04x".formatted(unit))
                         .collect(Collectors.joining()));
     }
+
+    /** Returns the Levenshtein distance, with which a message can suggest the word that was meant. */
+    public static int editDistance(String one, String other) {
+        int[] row = new int[other.length() + 1];
+        for (int j = 0; j < row.length; j++) {
+            row[j] = j;
+        }
+        for (int i = 1; i <= one.length(); i++) {
+            int diagonal = row[0];
+            row[0] = i;
+            for (int j = 1; j < row.length; j++) {
+                int substitution = diagonal + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
+                diagonal = row[j];
+                row[j] = Math.min(substitution, 1 + Math.min(row[j], row[j - 1]));
+            }
+        }
+        return row[other.length()];
+    }
 }
