@@ -75,7 +75,11 @@ public final class CallbackDispatcher {
     private static final class SerialExecutor implements Executor {
 
         private final Executor threads;
+
+        @GuardedBy("this")
         private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+        @GuardedBy("this")
         private boolean isRunning;
 
         SerialExecutor(Executor threads) {

@@ -2,6 +2,7 @@ package dev.pharos.client.lease;
 
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.model.Subscription;
@@ -36,8 +37,12 @@ public final class KeepAliveLease implements AutoCloseable {
     private final CompletableFuture<LeaseLossReason> lost = new CompletableFuture<>();
     private final List<StateNotifier> notifiers = new CopyOnWriteArrayList<>();
 
+    @GuardedBy("this")
     private LeaseValidity validity;
+
+    @GuardedBy("this")
     private @Nullable LeaseLossReason lossReason;
+
     private final AtomicBoolean isReleased = new AtomicBoolean();
 
     /** Whether the lease is still included in the gauge of renewed leases. */

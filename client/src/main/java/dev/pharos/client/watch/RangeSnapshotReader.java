@@ -2,6 +2,7 @@ package dev.pharos.client.watch;
 
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.kv.AsyncKv;
@@ -107,13 +108,18 @@ final class RangeSnapshotReader {
      */
     static final class ConcurrencyLimiter {
         private final int max;
+
+        @GuardedBy("this")
         private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+        @GuardedBy("this")
         private int running;
 
         /**
          * A thread is starting waiting calls. Without this flag, calls that complete at once would start the next ones
          * recursively.
          */
+        @GuardedBy("this")
         private boolean isStarting;
 
         ConcurrencyLimiter(int max) {

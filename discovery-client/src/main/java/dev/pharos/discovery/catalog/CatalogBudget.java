@@ -4,6 +4,7 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultiset;
 import com.google.common.math.LongMath;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.internal.InstanceCodec;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
@@ -33,7 +34,8 @@ import java.util.TreeSet;
  * <p>A record that exceeds the limit of its service is left out. If the total is full, the largest service loses its
  * last records, so that it makes no difference which service was read first.
  *
- * <p>Thread-safe: this object's monitor guards all ledgers.
+ * <p>Thread-safe: this object's monitor guards all ledgers. Fields that are reached through another ledger or group
+ * have no {@code GuardedBy}, because Error Prone can't tell that these belong to the same budget.
  *
  * @hidden
  */
@@ -58,10 +60,16 @@ public final class CatalogBudget {
     private final long totalBytes;
     private final long serviceBytes;
     private final FairBudget lostInstances;
+
     private final NavigableSet<GroupUsage> bySize = new TreeSet<>(
             Comparator.<GroupUsage>comparingLong(usage -> usage.bytes).thenComparingLong(usage -> usage.number));
+
     private long usedBytes;
+
+    @GuardedBy("this")
     private long nextNumber;
+
+    @GuardedBy("this")
     private final Multiset<String> truncatedServices = TreeMultiset.create();
 
     private CatalogBudget(long totalBytes, long serviceBytes, long lostBytes) {
@@ -130,7 +138,9 @@ public final class CatalogBudget {
         final Ledger ledger;
         final Group group;
         final long number = nextNumber++;
+
         final NavigableMap<Bytes, Long> records = new TreeMap<>();
+
         long bytes;
 
         GroupUsage(Ledger ledger, Group group) {
@@ -161,17 +171,23 @@ public final class CatalogBudget {
     /** The memory usage of the services of one catalog. */
     final class Ledger implements InternalCaches.Admission {
         private final InstanceCodec codec;
+
         private final Map<Group, GroupUsage> groups = new HashMap<>();
+
         private final Set<String> truncated = new HashSet<>();
 
         /** Empty unless a load is in progress. */
+        @GuardedBy("CatalogBudget.this")
         private final Set<String> truncatedBeforeLoad = new HashSet<>();
 
         /** What the metrics show. */
+        @GuardedBy("CatalogBudget.this")
         private Set<String> reported = Set.of();
 
         private final List<Bytes> evicted = new ArrayList<>();
+
         private Runnable evictionListener = () -> {};
+
         private boolean isTruncated;
 
         private Ledger(InstanceCodec codec) {
@@ -199,6 +215,7 @@ public final class CatalogBudget {
             });
         }
 
+        @GuardedBy("CatalogBudget.this")
         private boolean makeRoom(GroupUsage own) {
             while (usedBytes > totalBytes) {
                 GroupUsage largest = bySize.last();

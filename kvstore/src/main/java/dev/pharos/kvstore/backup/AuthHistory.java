@@ -2,6 +2,7 @@ package dev.pharos.kvstore.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.auth.AuthState;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -27,6 +28,7 @@ public final class AuthHistory {
      */
     record Change(AuthState state, long revision, long millis, long follows) {}
 
+    @GuardedBy("this")
     private final Deque<Change> changes = new ArrayDeque<>();
 
     /** This field and the next are owned by the apply thread. */

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.mvcc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class CompactionHashes {
     private final int maxHashes;
+
+    @GuardedBy("this")
     private final TreeMap<Long, CompletableFuture<KeyValueHash>> byRevision = new TreeMap<>();
+
+    @GuardedBy("this")
     private boolean ended;
 
     CompactionHashes(int maxHashes) {

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.mvcc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.RangeResult;
 import java.time.Duration;
@@ -22,6 +23,8 @@ final class ReadViewCache {
 
     private final LongSupplier nanoClock;
     private final LongSupplier capacity;
+
+    @GuardedBy("this")
     private final Map<Long, CachedSnapshot> byRevision = new LinkedHashMap<>();
 
     /** @param capacity returns how many indexes of the current size fit into the cache's memory */

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.mvcc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.backend.RowBatch;
 import dev.pharos.kvstore.backend.RowReader;
 
@@ -19,7 +20,11 @@ final class StoreSizeTracker {
     private volatile long removed;
 
     private final Object highWaterLock = new Object();
+
+    @GuardedBy("highWaterLock")
     private long highWater;
+
+    @GuardedBy("highWaterLock")
     private long storedHighWater;
 
     /** The value that the apply thread last stored. */

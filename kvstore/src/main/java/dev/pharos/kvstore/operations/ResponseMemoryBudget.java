@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.operations;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.FairBudget;
@@ -56,9 +57,17 @@ public final class ResponseMemoryBudget {
     public final class MemoryReservation {
         private final Tenant tenant;
         private final @Nullable Account call;
+
+        @GuardedBy("this")
         private @Nullable Account account;
+
+        @GuardedBy("this")
         private long reservedBytes;
+
+        @GuardedBy("this")
         private boolean built;
+
+        @GuardedBy("this")
         private boolean sent;
 
         private MemoryReservation(Tenant tenant, @Nullable Account call) {
@@ -92,6 +101,7 @@ public final class ResponseMemoryBudget {
             return (wanted <= SMALL_BYTES && tryCharge(small, wanted)) || tryCharge(large, wanted);
         }
 
+        @GuardedBy("this")
         private boolean tryCharge(FairBudget budget, long bytes) {
             // Responses count as one more connection, so that they leave room for their tenant's calls.
             account = budget.open(tenant, ResponseMemoryBudget.this);
@@ -130,6 +140,7 @@ public final class ResponseMemoryBudget {
             releaseIfDone();
         }
 
+        @GuardedBy("this")
         private void releaseIfDone() {
             if (built && sent && account != null) {
                 account.close();

@@ -2,6 +2,7 @@ package dev.pharos.kvstore.v2store;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.v2store.V2Store.Found;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -23,10 +24,20 @@ final class V2NodeCache {
      */
     private static final class Entry {
         private final byte[] value;
+
+        @GuardedBy("this")
         private int valueBytes;
+
+        @GuardedBy("this")
         private long createdIndex;
+
+        @GuardedBy("this")
         private long modifiedIndex;
+
+        @GuardedBy("this")
         private long expiration;
+
+        @GuardedBy("this")
         private long index;
 
         Entry(V2Node node, long index) {

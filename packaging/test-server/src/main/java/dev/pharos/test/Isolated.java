@@ -1,5 +1,6 @@
 package dev.pharos.test;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Objects;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Isolated(Class<?> type, @Nullable Object target) {
     /** One loader serves all clusters, so that the classes and the native libraries are loaded once. */
+    @GuardedBy("Isolated.class")
     private static @Nullable ClassLoader loader;
 
     static Isolated of(Object target) {

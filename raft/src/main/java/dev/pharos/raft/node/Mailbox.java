@@ -1,12 +1,16 @@
 package dev.pharos.raft.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.List;
 
 /** A bounded queue with many producer threads and one consumer. Thread-safe. */
 final class Mailbox<T> {
     private final int capacity;
+
+    @GuardedBy("this")
     private final ArrayDeque<T> items = new ArrayDeque<>();
+
     private volatile Runnable wakeUp = () -> {};
     private volatile boolean isEmpty = true;
     private volatile boolean isClosed;

@@ -1,5 +1,6 @@
 package dev.pharos.raft.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.storage.SnapshotStore;
@@ -11,6 +12,7 @@ final class SharedSnapshotStore {
     /** If the newest snapshot is damaged, recovery uses the previous snapshot and replays the log from there. */
     private static final int KEPT = 2;
 
+    @GuardedBy("this")
     private final SnapshotStore store;
 
     SharedSnapshotStore(SnapshotStore store) {

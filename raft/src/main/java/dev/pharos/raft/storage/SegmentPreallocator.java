@@ -1,5 +1,6 @@
 package dev.pharos.raft.storage;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.raft.storage.disk.Disk;
 import dev.pharos.raft.storage.disk.DiskFile;
 import dev.pharos.raft.storage.disk.StorageException;
@@ -43,10 +44,16 @@ final class SegmentPreallocator {
     private final long bytes;
     private final Executor background;
 
+    @GuardedBy("this")
     private State state = State.NONE;
+
+    @GuardedBy("this")
     private boolean closing;
+
+    @GuardedBy("this")
     private @Nullable DiskFile ready;
     /** Alternates between 0 and 1, as in etcd. */
+    @GuardedBy("this")
     private int number;
 
     SegmentPreallocator(Disk disk, long bytes, Executor background) {

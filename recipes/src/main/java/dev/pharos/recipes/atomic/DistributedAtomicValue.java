@@ -2,6 +2,7 @@ package dev.pharos.recipes.atomic;
 
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
@@ -284,7 +285,10 @@ public final class DistributedAtomicValue<T> {
         /** The sum of a full batch then stays below 2^61, as members require. */
         private static final long MAX_ADDEND = 1L << 44;
 
+        @GuardedBy("this")
         private List<PendingUpdate> pending = new ArrayList<>();
+
+        @GuardedBy("this")
         private boolean writing;
 
         /** Completes with the new value. If the change throws, the future fails and the value is unchanged. */

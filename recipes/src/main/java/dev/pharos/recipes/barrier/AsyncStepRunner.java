@@ -2,6 +2,7 @@ package dev.pharos.recipes.barrier;
 
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.recipes.session.InternalSessions;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -15,6 +16,7 @@ final class AsyncStepRunner<R> {
     private final CompletableFuture<R> result = new CompletableFuture<>();
 
     /** The write in flight, or the last one. */
+    @GuardedBy("this")
     private CompletableFuture<?> lastWrite = CompletableFuture.completedFuture(null);
 
     CompletableFuture<R> result() {

@@ -3,6 +3,7 @@ package dev.pharos.recipes.barrier;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
@@ -51,9 +52,11 @@ public final class DistributedDoubleBarrier {
     private final BarrierGroup group;
 
     /** Set from the start of {@code enter} until the end of {@code leave}. */
+    @GuardedBy("this")
     private @Nullable BarrierEntry current;
 
     /** The revision at which the barrier opened, while this participant is inside. */
+    @GuardedBy("this")
     private @Nullable Long openedAt;
 
     private DistributedDoubleBarrier(BarrierGroup group) {

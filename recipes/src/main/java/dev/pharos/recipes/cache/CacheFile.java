@@ -2,6 +2,7 @@ package dev.pharos.recipes.cache;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.InternalClients;
 import dev.pharos.client.model.KeyValue;
@@ -52,7 +53,10 @@ final class CacheFile {
 
     private volatile Instant savedAt = Instant.now();
 
+    @GuardedBy("this")
     private boolean scheduled;
+
+    @GuardedBy("this")
     private boolean closed;
 
     CacheFile(Path file, Client client) {

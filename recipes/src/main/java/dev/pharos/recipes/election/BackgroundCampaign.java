@@ -3,6 +3,7 @@ package dev.pharos.recipes.election;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.BackgroundTasks;
 import dev.pharos.client.internal.CallbackDispatcher;
@@ -45,16 +46,21 @@ final class BackgroundCampaign {
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
     /** The current campaign, or the next one. The caller that succeeds in cancelling it completes {@link #end}. */
+    @GuardedBy("this")
     private CompletableFuture<Leadership> campaign = new CompletableFuture<>();
 
+    @GuardedBy("this")
     private boolean active;
 
     /** Whether the leader's work is done, and it is about to resign. */
+    @GuardedBy("this")
     private boolean resigning;
 
     /** Whether another campaign was requested while the leader was about to resign. */
+    @GuardedBy("this")
     private boolean restart;
 
+    @GuardedBy("this")
     private boolean closing;
 
     /**

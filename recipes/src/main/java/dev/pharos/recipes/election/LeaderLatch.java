@@ -69,9 +69,11 @@ public final class LeaderLatch implements AutoCloseable {
     private final List<LeaderLatchListener> listeners = new CopyOnWriteArrayList<>();
 
     /** The current leadership, or the next one; fails when none follows. */
+    @GuardedBy("this")
     private CompletableFuture<Leadership> current = new CompletableFuture<>();
 
     /** How to end the current leadership; completes when the application requests the end. */
+    @GuardedBy("this")
     private CompletableFuture<Resignation> resignation = new CompletableFuture<>();
 
     /** The threads that were last told that this latch leads. A shutdown assumes that they act on it. */
@@ -85,7 +87,10 @@ public final class LeaderLatch implements AutoCloseable {
     @GuardedBy("this")
     private @Nullable Thread awaitingThread;
 
+    @GuardedBy("this")
     private boolean closed;
+
+    @GuardedBy("this")
     private boolean silent;
 
     /** The thread that is calling a listener, if any. */

@@ -2,6 +2,7 @@ package dev.pharos.recipes.election;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.recipes.session.Session;
 import java.util.List;
 import java.util.Optional;
@@ -38,10 +39,15 @@ public final class LeaderSelector implements AutoCloseable {
     private final LeaderSelectorListener listener;
     private final BackgroundCampaign campaign;
     private volatile boolean autoRequeue;
+
+    @GuardedBy("this")
     private boolean started;
+
+    @GuardedBy("this")
     private boolean closed;
 
     /** The current call of the listener. */
+    @GuardedBy("this")
     private @Nullable ListenerCall listenerCall;
 
     private LeaderSelector(Election election, String id, LeaderSelectorListener listener) {
@@ -165,7 +171,11 @@ public final class LeaderSelector implements AutoCloseable {
     /** One call of the listener. Thread-safe. */
     private final class ListenerCall {
         private final Leadership leadership;
+
+        @GuardedBy("this")
         private boolean interrupted;
+
+        @GuardedBy("this")
         private @Nullable Thread thread;
 
         ListenerCall(Leadership leadership) {

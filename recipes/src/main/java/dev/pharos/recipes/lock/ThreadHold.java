@@ -2,6 +2,7 @@ package dev.pharos.recipes.lock;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -15,7 +16,9 @@ final class ThreadHold {
     private static final ThreadLocal<ListMultimap<String, ThreadHold>> HOLDS =
             ThreadLocal.withInitial(ArrayListMultimap::create);
 
+    @GuardedBy("itself")
     private final ListMultimap<String, ThreadHold> holds = HOLDS.get();
+
     final DistributedLock lock;
     LockHandle handle;
     /** The hold counts of a JDK lock. */

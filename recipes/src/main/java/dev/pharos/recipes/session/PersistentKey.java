@@ -3,6 +3,7 @@ package dev.pharos.recipes.session;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.BackgroundTasks;
@@ -59,7 +60,9 @@ public final class PersistentKey implements AutoCloseable {
 
     private final Session session;
     private final Client client;
+
     private final OwnWriteTracker tracker;
+
     private final WriteFence fence;
     private final Executor callbacks;
     private final List<Consumer<PersistentKeyState>> listeners = new CopyOnWriteArrayList<>();
@@ -72,26 +75,39 @@ public final class PersistentKey implements AutoCloseable {
     private final BackgroundTasks.Task task;
 
     /** The backoff after a failed write; ends at once when there is something new to write. */
+    @GuardedBy("this")
     private CompletableFuture<Void> delay = CompletableFuture.completedFuture(null);
 
+    @GuardedBy("this")
     private Bytes value;
+
+    @GuardedBy("this")
     private @Nullable KeepAliveLease lease;
 
     /** The lease that was lost while the key was present, if nothing else has happened to it since; otherwise 0. */
+    @GuardedBy("this")
     private long presentWith;
 
     /** Whether a write, or the backoff after one, is under way. */
+    @GuardedBy("this")
     private boolean writing;
 
     private volatile Runnable rejectionListener = () -> {};
+
+    @GuardedBy("this")
     private boolean hasSnapshot;
 
     /** The revision of the last change that the watch has reported. */
+    @GuardedBy("this")
     private long watchedRevision;
 
+    @GuardedBy("this")
     private boolean needsDeletion;
 
+    @GuardedBy("this")
     private PersistentKeyState state = PersistentKeyState.PENDING;
+
+    @GuardedBy("this")
     private CompletableFuture<Long> written = new CompletableFuture<>();
 
     private PersistentKey(Session session, OwnWriteTracker tracker, Bytes value, String fencePrefix) {
@@ -226,6 +242,7 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     /** The lease may already report its loss before the listener is called. */
+    @GuardedBy("this")
     private void checkLease() {
         if (lease != null && lease.state() == LeaseState.LOST) {
             setLease(null);
@@ -260,6 +277,7 @@ public final class PersistentKey implements AutoCloseable {
         written.completeExceptionally(new SessionLostException("the session has ended"));
     }
 
+    @GuardedBy("this")
     private void rewrite(PersistentKeyState next) {
         presentWith = 0;
         if (state == PersistentKeyState.CLOSED || released.isDone()) {
@@ -272,6 +290,7 @@ public final class PersistentKey implements AutoCloseable {
         writeNow();
     }
 
+    @GuardedBy("this")
     private void setState(PersistentKeyState next) {
         if (state != next) {
             state = next;
@@ -280,6 +299,7 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     /** A new write may succeed although the last one failed. */
+    @GuardedBy("this")
     private void writeNow() {
 
         delay.complete(null);
@@ -287,6 +307,7 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     /** Writes the key if it should exist and doesn't, or deletes it after close. */
+    @GuardedBy("this")
     private void write() {
         KeepAliveLease current = lease;
         if (writing || current == null || released.isDone()) {
@@ -301,6 +322,7 @@ public final class PersistentKey implements AutoCloseable {
         }
     }
 
+    @GuardedBy("this")
     private void commit(KeepAliveLease current, Function<Compare[], Txn> txn, Consumer<TxnResult> then) {
         writing = true;
         whenDone(InternalClients.dispatcher(client).dispatch(fence.send(current.id(), txn)), (result, failure) -> {
@@ -328,7 +350,7 @@ public final class PersistentKey implements AutoCloseable {
         write();
     }
 
-    private void onWritten(Bytes newValue, KeepAliveLease usedLease, TxnResult result) {
+    private synchronized void onWritten(Bytes newValue, KeepAliveLease usedLease, TxnResult result) {
         boolean isOwn = OwnWriteTracker.hasWritten(result);
         if (isOwn) {
             tracker.recordWrite(usedLease.id(), result.revision());

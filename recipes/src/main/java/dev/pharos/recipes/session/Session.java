@@ -3,6 +3,7 @@ package dev.pharos.recipes.session;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Attachments;
@@ -64,21 +65,28 @@ public final class Session implements AutoCloseable {
     private final OnLoss onLoss;
     private final Executor callbacks;
     private final WriteFence.Context fences;
+
+    @GuardedBy("this")
     private final List<SessionListener> listeners = new ArrayList<>();
 
     private final BackgroundTasks.Task task;
 
+    @GuardedBy("this")
     private CompletableFuture<KeepAliveLease> lease = new CompletableFuture<>();
 
     /** Set when the listeners are notified. The future completes a moment later, outside the monitor. */
+    @GuardedBy("this")
     private @Nullable KeepAliveLease held;
 
     /** The lease request in flight, or the last one. */
+    @GuardedBy("this")
     private CompletableFuture<KeepAliveLease> request = new CompletableFuture<>();
 
     /** Why the last lease request failed; null once there is a lease again. */
+    @GuardedBy("this")
     private @Nullable SessionLostException requestFailure;
 
+    @GuardedBy("this")
     private boolean closed;
 
     /** A lost lease that may still exist and is to be renewed again; 0 for none. Used only by the current request. */
@@ -400,6 +408,7 @@ public final class Session implements AutoCloseable {
         }
     }
 
+    @GuardedBy("this")
     private void notifyListeners(Consumer<SessionListener> event) {
         listeners.forEach(listener -> callbacks.execute(() -> event.accept(listener)));
     }

@@ -3,6 +3,7 @@ package dev.pharos.recipes.topic;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Get;
@@ -35,11 +36,14 @@ final class ActiveConsumer {
     private final CompletableFuture<Void> result = new CompletableFuture<>();
 
     /** The revision of the last known write of the key. */
+    @GuardedBy("this")
     private long revision;
 
+    @GuardedBy("this")
     private long newest;
 
     /** Completes when the newest offset is stored. */
+    @GuardedBy("this")
     private CompletableFuture<Void> whenStored = CompletableFuture.completedFuture(null);
 
     ActiveConsumer(TopicStorage storage, String group, QueuePosition position, TopicListener listener) {

@@ -1,5 +1,6 @@
 package dev.pharos.server.embedded;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -25,6 +26,7 @@ public record LocalMemberAddress(String name, String clientUrl, String peerUrl) 
      * UDP sockets on the port numbers that were chosen last, the oldest first. They mark the ports as taken for other
      * JVMs that choose ports in the same way, before a server listens and while it is stopped.
      */
+    @GuardedBy("LocalMemberAddress.class")
     private static final Deque<DatagramSocket> RESERVATIONS = new ArrayDeque<>();
 
     /** Chooses free ports for these members and reserves them. */

@@ -7,6 +7,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.PasswordHashes;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -175,6 +176,7 @@ final class PasswordVerifier implements AutoCloseable {
         private final int burst;
         private final Duration interval;
 
+        @GuardedBy("this")
         private final Cache<String, TokenBucket> buckets = Caffeine.newBuilder()
                 .maximumSize(MAX_SOURCES)
                 .executor(Runnable::run)

@@ -617,6 +617,7 @@ public final class ClusterChannel implements AutoCloseable {
         private final Function<AuthenticateRequest, CompletableFuture<AuthenticateResponse>> login;
 
         /** The current token or the login in progress; null before the first login. */
+        @GuardedBy("this")
         private @Nullable CompletableFuture<AuthToken> current;
 
         /** Tried first, because servers slow down clients that send wrong passwords. */

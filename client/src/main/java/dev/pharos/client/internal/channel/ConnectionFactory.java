@@ -1,5 +1,6 @@
 package dev.pharos.client.internal.channel;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.Endpoint;
@@ -39,6 +40,8 @@ final class ConnectionFactory {
     private final ConnectionOptions options;
     private final ClientMetrics metrics;
     private final EventLoopGroup eventLoops;
+
+    @GuardedBy("this")
     private @Nullable ReloadingSslContext tls;
 
     /** @throws IllegalArgumentException if the TLS files can't be used */

@@ -2,6 +2,7 @@ package dev.pharos.client.internal.channel;
 
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.channel.ClusterChannel.AuthenticatedConnection;
 import dev.pharos.client.internal.failover.ActiveEndpoint.TrackedCall;
@@ -44,17 +45,29 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
     private final Metadata extraHeaders;
 
     private final ResponseTimer timer = new ResponseTimer();
+
+    @GuardedBy("this")
     private final Queue<Consumer<ClientCall<Q, A>>> bufferedOperations = new ArrayDeque<>();
 
+    @GuardedBy("this")
     private CompletableFuture<AuthenticatedConnection> acquisition = new CompletableFuture<>();
+
+    @GuardedBy("this")
     private @Nullable ClientCall<Q, A> call;
+
+    @GuardedBy("this")
     private @Nullable GrpcConnection connection;
 
     /** The connection that the stream runs on, even if the member has a newer connection by now. */
+    @GuardedBy("this")
     private @Nullable Object connectionId;
 
     private volatile boolean hasResponse;
+
+    @GuardedBy("this")
     private boolean tokenRenewed;
+
+    @GuardedBy("this")
     private boolean ended;
 
     StreamingCall(
@@ -193,7 +206,10 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
 
     @Override
     public void failOver() {
-        GrpcConnection usedConnection = connection;
+        GrpcConnection usedConnection;
+        synchronized (this) {
+            usedConnection = connection;
+        }
         Object unresponsiveId = currentConnectionId();
         if (usedConnection != null && unresponsiveId != null) {
             usedConnection.replaceIfCurrent(unresponsiveId);

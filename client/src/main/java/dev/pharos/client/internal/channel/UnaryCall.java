@@ -3,6 +3,7 @@ package dev.pharos.client.internal.channel;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.pharos.client.internal.channel.ClusterChannel.AuthenticatedConnection;
@@ -333,8 +334,13 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         private final AuthenticatedConnection target;
         private final Object connectionId;
         private final SendTracer tracer = new SendTracer();
+
+        @GuardedBy("this")
         private Multiplexer.@Nullable MultiplexedCall multiplexed;
+
+        @GuardedBy("this")
         private @Nullable ClientCall<Q, A> separateRpc;
+
         private volatile boolean isEnded;
         private @Nullable A received;
         private String explanation = "";
@@ -357,6 +363,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             whenDone(result, (done, failure) -> cancel());
         }
 
+        @GuardedBy("this")
         private void startSeparateRpc() {
             CallOptions options = CallOptions.DEFAULT
                     .withDeadline(deadline)

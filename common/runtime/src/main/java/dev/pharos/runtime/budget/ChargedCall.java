@@ -268,18 +268,32 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     /**
      * Counts the responses since gRPC last had nothing to send, because gRPC reports nothing else about its buffers.
-     * The lock of the call guards its fields.
      */
     private final class ResponseStream {
         final Account unsent = budgets.unsent().open(memory.tenant(), transport.connection());
 
+        @GuardedBy("ChargedCall.this")
         private final ExponentialBackoff backoff = new ExponentialBackoff(Duration.ofMillis(10), Duration.ofSeconds(1));
+
+        @GuardedBy("ChargedCall.this")
         private Listener<Q> service = new Listener<>() {};
+
+        @GuardedBy("ChargedCall.this")
         private @Nullable Future<?> nextCheck;
+
+        @GuardedBy("ChargedCall.this")
         private long unsentBytes;
+
+        @GuardedBy("ChargedCall.this")
         private long chargedBytes;
+
+        @GuardedBy("ChargedCall.this")
         private int stalledChecks;
+
+        @GuardedBy("ChargedCall.this")
         private boolean isAwaited = true;
+
+        @GuardedBy("ChargedCall.this")
         private boolean isEnded;
 
         ResponseStream() {
@@ -293,14 +307,16 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
 
         void add(long bytes) {
-            if (chargedBytes == 0) {
-                stalledChecks = 0;
-            }
-            unsentBytes += bytes;
-            chargedBytes += bytes + RESPONSE_OVERHEAD_BYTES;
-            unsent.charge(bytes + RESPONSE_OVERHEAD_BYTES);
-            if (unsentBytes >= WINDOW_BYTES) {
-                scheduleCheck();
+            synchronized (ChargedCall.this) {
+                if (chargedBytes == 0) {
+                    stalledChecks = 0;
+                }
+                unsentBytes += bytes;
+                chargedBytes += bytes + RESPONSE_OVERHEAD_BYTES;
+                unsent.charge(bytes + RESPONSE_OVERHEAD_BYTES);
+                if (unsentBytes >= WINDOW_BYTES) {
+                    scheduleCheck();
+                }
             }
         }
 
@@ -334,6 +350,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
 
         /** Other streams free memory without notifying this stream, so a waiting stream polls. */
+        @GuardedBy("ChargedCall.this")
         private void scheduleCheck() {
             if (nextCheck == null && !isEnded && !transport.loop().isShutdown()) {
                 nextCheck = transport
@@ -348,7 +365,8 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             synchronized (ChargedCall.this) {
                 nextCheck = null;
                 if (hasBecomeReady()) {
-                    next = service::onReady;
+                    Listener<Q> waiting = service;
+                    next = waiting::onReady;
                 } else if (chargedBytes > 0) {
                     next = ++stalledChecks >= STALLED_CHECKS && unsent.isOverdrawn() ? transport.reset() : null;
                     scheduleCheck();
@@ -360,10 +378,12 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
 
         void end() {
-            isEnded = true;
-            unsent.close();
-            if (nextCheck != null) {
-                nextCheck.cancel(false);
+            synchronized (ChargedCall.this) {
+                isEnded = true;
+                unsent.close();
+                if (nextCheck != null) {
+                    nextCheck.cancel(false);
+                }
             }
         }
     }

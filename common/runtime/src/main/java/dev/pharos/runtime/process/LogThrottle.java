@@ -1,5 +1,6 @@
 package dev.pharos.runtime.process;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -9,7 +10,10 @@ import java.util.concurrent.TimeUnit;
 public final class LogThrottle {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    @GuardedBy("this")
     private long nextLogNanos = System.nanoTime();
+
+    @GuardedBy("this")
     private long events;
 
     /**

@@ -1,5 +1,6 @@
 package dev.pharos.spring.coordination;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,8 +15,10 @@ final class InFlightCounter {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     /** How deep each thread's work is nested. */
+    @GuardedBy("this")
     private final Map<Thread, Integer> depths = new HashMap<>();
 
+    @GuardedBy("this")
     private boolean isClosed;
 
     /**

@@ -1,5 +1,6 @@
 package dev.pharos.spring.coordination;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.app.RecipeScope;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.election.Election;
@@ -37,7 +38,10 @@ public final class Leaderships implements SmartLifecycle {
     private static final int FIRST_RESULT_SECONDS = 5;
 
     private final RecipeScope scope;
+
+    @GuardedBy("this")
     private final Set<String> names = new HashSet<>();
+
     private final Map<String, LeaderLatch> latches = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<Void>> firstResults = new ConcurrentHashMap<>();
     private final InFlightCounter methods = new InFlightCounter();

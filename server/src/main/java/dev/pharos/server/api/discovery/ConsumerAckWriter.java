@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import dev.pharos.formats.internal.ConsumerAck;
 import dev.pharos.kvstore.auth.Principal;
@@ -31,7 +32,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +40,7 @@ import org.jspecify.annotations.Nullable;
  * permissions and quotas of that tenant. The keys are attached to a lease that this member renews while there are
  * consumers. If the member dies, the keys therefore remain for as long as its consumers have to find another member.
  *
- * <p>Thread-safe: guarded by this object's monitor, which also guards the groups. The callbacks of requests are
- * lambdas that {@link #send} runs under the monitor, which {@code GuardedBy} can't express.
+ * <p>Thread-safe: guarded by this object's monitor, which also guards the groups.
  */
 final class ConsumerAckWriter {
 
@@ -61,27 +60,36 @@ final class ConsumerAckWriter {
     private final Principal principal;
     private final int maxOperations;
 
+    @GuardedBy("this")
     private final Map<ByteString, ConsumerGroup> groups = new HashMap<>();
 
     /** Groups to write as soon as possible. */
+    @GuardedBy("this")
     private final Set<ConsumerGroup> urgent = new LinkedHashSet<>();
 
     /** Why the keys of some prefixes cannot be written, until {@link #takeRejections} is called. */
+    @GuardedBy("this")
     private final Map<ByteString, Status> rejections = new HashMap<>();
 
     /** Groups to write at the next tick. */
+    @GuardedBy("this")
     private final Set<ConsumerGroup> changed = new LinkedHashSet<>();
 
+    @GuardedBy("this")
     private long lease = NO_LEASE;
 
+    @GuardedBy("this")
     private boolean isWriting;
 
     /** The last request has failed, and is retried at the next tick. */
+    @GuardedBy("this")
     private boolean isPaused;
 
+    @GuardedBy("this")
     private int ticks;
 
     /** A transaction was rejected, so groups are written one at a time until it is known which one is the cause. */
+    @GuardedBy("this")
     private boolean isIsolatingRejection;
 
     ConsumerAckWriter(KvOperations kv, LeaseOperations leases, Principal principal, int maxOperations) {
@@ -104,6 +112,7 @@ final class ConsumerAckWriter {
         schedule(group);
     }
 
+    @GuardedBy("this")
     private void schedule(ConsumerGroup group) {
         if (Objects.equals(group.desired(), group.written)) {
             if (group.written == null) {
@@ -117,6 +126,7 @@ final class ConsumerAckWriter {
         }
     }
 
+    @GuardedBy("this")
     private void unschedule(ConsumerGroup group) {
         changed.remove(group);
         urgent.remove(group);
@@ -139,7 +149,11 @@ final class ConsumerAckWriter {
         isPaused = false;
         if (++ticks % TICKS_PER_CHECK == 0 && !isWriting) {
             Set<Bytes> present = Set.copyOf(kv.member().applied().leases().unsortedKeysOf(lease));
-            rewrite(group -> !present.contains(Bytes.fromByteString(keyOf(group))));
+            for (ConsumerGroup group : List.copyOf(groups.values())) {
+                if (!present.contains(Bytes.fromByteString(keyOf(group)))) {
+                    onDeleted(group);
+                }
+            }
         }
         urgent.addAll(changed);
         changed.clear();
@@ -159,13 +173,9 @@ final class ConsumerAckWriter {
     private synchronized void onLeaseLost(long lost) {
         if (lease == lost) {
             lease = NO_LEASE;
-            rewrite(group -> true);
+            List.copyOf(groups.values()).forEach(this::onDeleted);
             write();
         }
-    }
-
-    private void rewrite(Predicate<ConsumerGroup> hasNoKey) {
-        groups.values().stream().filter(hasNoKey).toList().forEach(this::onDeleted);
     }
 
     synchronized void write() {
@@ -177,14 +187,18 @@ final class ConsumerAckWriter {
         } else if (lease == NO_LEASE) {
             LeaseGrantRequest request =
                     LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
-            send(
-                    () -> leases.grant(principal, request),
-                    granted -> lease = granted.getID(),
-                    failure -> rejectionOf(failure)
-                            .ifPresent(status -> groups.keySet().forEach(prefix -> rejections.put(prefix, status))));
+            send(() -> leases.grant(principal, request), granted -> onGranted(granted.getID()), this::onGrantFailed);
         } else if (!urgent.isEmpty()) {
             writeUrgent();
         }
+    }
+
+    private synchronized void onGranted(long granted) {
+        lease = granted;
+    }
+
+    private synchronized void onGrantFailed(Throwable failure) {
+        rejectionOf(failure).ifPresent(status -> groups.keySet().forEach(prefix -> rejections.put(prefix, status)));
     }
 
     /** Returns the status of a failure that a retry cannot fix. */
@@ -197,6 +211,7 @@ final class ConsumerAckWriter {
     }
 
     /** If this fails, the lease expires. */
+    @GuardedBy("this")
     private void revokeLease() {
         if (lease != NO_LEASE) {
             LeaseRevokeRequest request =
@@ -206,6 +221,7 @@ final class ConsumerAckWriter {
         }
     }
 
+    @GuardedBy("this")
     private void writeUrgent() {
         List<ConsumerGroup> batch = new ArrayList<>();
         List<ConsumerGroup> deleted = new ArrayList<>();
@@ -242,7 +258,7 @@ final class ConsumerAckWriter {
         });
     }
 
-    private void onFailed(List<ConsumerGroup> batch, Throwable failure) {
+    private synchronized void onFailed(List<ConsumerGroup> batch, Throwable failure) {
         Optional<Status> rejection = rejectionOf(failure);
         if (rejection.isPresent() && batch.size() == 1) {
             isIsolatingRejection = false;
@@ -253,11 +269,15 @@ final class ConsumerAckWriter {
             onLeaseLost(lease);
         } else {
             isIsolatingRejection |= rejection.isPresent();
-            batch.stream().filter(group -> groups.get(group.prefix) == group).forEach(urgent::add);
+            for (ConsumerGroup group : batch) {
+                if (groups.get(group.prefix) == group) {
+                    urgent.add(group);
+                }
+            }
         }
     }
 
-    private void onDeleted(ConsumerGroup group) {
+    private synchronized void onDeleted(ConsumerGroup group) {
         group.written = null;
         schedule(group);
     }
@@ -265,10 +285,12 @@ final class ConsumerAckWriter {
     /**
      * The key contains the lease ID, so a restarted member can't acknowledge for consumers that haven't reconnected.
      */
+    @GuardedBy("this")
     private ByteString keyOf(ConsumerGroup group) {
         return group.prefix.concat(ByteString.copyFromUtf8("member-" + Long.toHexString(lease)));
     }
 
+    @GuardedBy("this")
     private <T> void send(Supplier<CompletionStage<T>> request, Consumer<T> onSuccess, Consumer<Throwable> onFailure) {
         isWriting = true;
         // The operations may also throw.

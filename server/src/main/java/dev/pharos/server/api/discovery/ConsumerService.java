@@ -2,6 +2,7 @@ package dev.pharos.server.api.discovery;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import dev.pharos.formats.internal.ConsumerAck;
 import dev.pharos.kvstore.auth.Access;
@@ -44,8 +45,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The service {@code pharospb.Consumers}. It writes the acknowledgements of each tenant under that tenant's name.
  *
- * <p>Thread-safe: the consumers are guarded by this object's monitor. They call each other and run in lambdas, where
- * {@code GuardedBy} can't see the lock.
+ * <p>Thread-safe: the consumers are guarded by this object's monitor.
  */
 public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
 
@@ -85,18 +85,24 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
 
     private final FairBudget memory;
 
+    @GuardedBy("this")
     private final Map<Tenant, ConsumerAckWriter> writers = new HashMap<>();
 
     private final Semaphore searches = new Semaphore(MAX_SEARCHES);
 
+    @GuardedBy("this")
     private final Set<ConsumerStream> consumers = new HashSet<>();
 
+    @GuardedBy("this")
     private final Map<ConsumerId, ConsumerStream> byId = new HashMap<>();
 
+    @GuardedBy("this")
     private boolean isStopping;
 
+    @GuardedBy("this")
     private long checkedAuthRevision;
 
+    @GuardedBy("this")
     private boolean wasAuthEnabled;
 
     private record ConsumerId(Tenant tenant, long id) {}
@@ -146,8 +152,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
             }
             Map<Tenant, Map<ByteString, Status>> rejections = new HashMap<>();
             writers.forEach((tenant, writer) -> rejections.put(tenant, writer.takeRejections()));
-            List.copyOf(consumers)
-                    .forEach(consumer -> consumer.tick(rejections.getOrDefault(consumer.payer, Map.of())));
+            List.copyOf(consumers).forEach(consumer -> consumer.tick(rejections));
             writers.values().forEach(ConsumerAckWriter::tick);
             writers.values().removeIf(ConsumerAckWriter::isIdle);
         }
@@ -189,26 +194,37 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
 
         private final Account callAccount;
 
+        @GuardedBy("ConsumerService.this")
         private final Map<ByteString, Position> positions = new HashMap<>();
 
         /** Null until the stream has delivered all positions. */
+        @GuardedBy("ConsumerService.this")
         private @Nullable ConsumerId id;
 
         /** Null until the first request. */
+        @GuardedBy("ConsumerService.this")
         private @Nullable Account account;
 
         /** The tenant under whose name the acknowledgements are written; set by the first request. */
+        @GuardedBy("ConsumerService.this")
         private Tenant payer = DelegatedPrincipals.UNLIMITED_ADDRESSES;
 
+        @GuardedBy("ConsumerService.this")
         private String process = "";
+
+        @GuardedBy("ConsumerService.this")
         private long lease;
 
+        @GuardedBy("ConsumerService.this")
         private boolean isOpen = true;
 
+        @GuardedBy("ConsumerService.this")
         private boolean wantsRequest = true;
 
+        @GuardedBy("ConsumerService.this")
         private int ticksWithoutStream;
 
+        @GuardedBy("ConsumerService.this")
         private int ticksWithoutLease;
 
         ConsumerStream(ServerCallStreamObserver<AcknowledgeResponse> call, Account callAccount) {
@@ -220,6 +236,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
             requestNext();
         }
 
+        @GuardedBy("ConsumerService.this")
         private ConsumerAckWriter writer() {
             return writers.computeIfAbsent(
                     payer,
@@ -260,6 +277,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
             }
         }
 
+        @GuardedBy("ConsumerService.this")
         private Status apply(AcknowledgeRequest request) {
             lease = request.getLease();
             if (account == null) {
@@ -296,6 +314,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
         }
 
         /** Returns false if the tenant has no room for the position. */
+        @GuardedBy("ConsumerService.this")
         private boolean move(Position reported, Account charged) {
             Position before = positions.get(reported.getPrefix());
             long bytes = POSITION_BYTES + 2L * reported.getPrefix().size();
@@ -323,49 +342,60 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
 
         /** A consumer that sends nothing must still be removed when it loses its permission. */
         void checkPermissions(AuthState auth) {
-            Tenant tenant = callAccount.tenant();
-            UserPermissions granted = auth.permissionsOf(tenant.kind() == Tenant.Kind.USER ? tenant.name() : "");
-            if (auth.isEnabled()
-                    && !positions.keySet().stream()
-                            .allMatch(prefix ->
-                                    granted.allows(Access.WRITE, KeyRange.prefix(Bytes.fromByteString(prefix))))) {
-                endAndRemove(Status.ABORTED.withDescription("the user's permissions have changed"));
+            synchronized (ConsumerService.this) {
+                Tenant tenant = callAccount.tenant();
+                UserPermissions granted = auth.permissionsOf(tenant.kind() == Tenant.Kind.USER ? tenant.name() : "");
+                if (auth.isEnabled()
+                        && !positions.keySet().stream()
+                                .allMatch(prefix ->
+                                        granted.allows(Access.WRITE, KeyRange.prefix(Bytes.fromByteString(prefix))))) {
+                    endAndRemove(Status.ABORTED.withDescription("the user's permissions have changed"));
+                }
             }
         }
 
         /** After a rejection, the client writes its own keys, and logs the error if that fails. */
-        void tick(Map<ByteString, Status> rejections) {
-            Optional<Status> rejection = rejections.isEmpty()
-                    ? Optional.empty()
-                    : positions.keySet().stream()
-                            .filter(rejections::containsKey)
-                            .findAny()
-                            .map(rejections::get);
-            if (rejection.isPresent()
-                    || (account != null && !payer.equals(principals.payerFor(callAccount.tenant())))) {
-                endAndRemove(rejection.orElse(
-                        Status.ABORTED.withDescription("the quota of the client address has changed")));
-                return;
-            }
-            ticksWithoutStream += isOpen ? 0 : 1;
-            ticksWithoutLease = account == null || member.applied().leases().exists(lease) ? 0 : ticksWithoutLease + 1;
-            if (ticksWithoutStream > LINGER_TICKS || ticksWithoutLease >= TICKS_WITHOUT_LEASE) {
-                endAndRemove(EtcdError.LEASE_NOT_FOUND.toStatus());
+        void tick(Map<Tenant, Map<ByteString, Status>> rejectionsByPayer) {
+            synchronized (ConsumerService.this) {
+                Map<ByteString, Status> rejections = rejectionsByPayer.getOrDefault(payer, Map.of());
+                Optional<Status> rejection = rejections.isEmpty()
+                        ? Optional.empty()
+                        : positions.keySet().stream()
+                                .filter(rejections::containsKey)
+                                .findAny()
+                                .map(rejections::get);
+                if (rejection.isPresent()
+                        || (account != null && !payer.equals(principals.payerFor(callAccount.tenant())))) {
+                    endAndRemove(rejection.orElse(
+                            Status.ABORTED.withDescription("the quota of the client address has changed")));
+                    return;
+                }
+                ticksWithoutStream += isOpen ? 0 : 1;
+                ticksWithoutLease =
+                        account == null || member.applied().leases().exists(lease) ? 0 : ticksWithoutLease + 1;
+                if (ticksWithoutStream > LINGER_TICKS || ticksWithoutLease >= TICKS_WITHOUT_LEASE) {
+                    endAndRemove(EtcdError.LEASE_NOT_FOUND.toStatus());
+                }
             }
         }
 
         void end(Status status) {
-            if (isOpen) {
-                isOpen = false;
-                call.onError(status.asRuntimeException());
+            synchronized (ConsumerService.this) {
+                if (isOpen) {
+                    isOpen = false;
+                    call.onError(status.asRuntimeException());
+                }
             }
         }
 
         private void endAndRemove(Status status) {
-            end(status);
-            remove();
+            synchronized (ConsumerService.this) {
+                end(status);
+                remove();
+            }
         }
 
+        @GuardedBy("ConsumerService.this")
         private void remove() {
             consumers.remove(this);
             byId.remove(id, this);

@@ -2,6 +2,7 @@ package dev.pharos.server.api.grpc;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -63,16 +64,37 @@ final class CallAudit implements Rpc.Footprint {
 
     private final AuditLog log;
     private final Principal.Origin origin;
+
+    @GuardedBy("this")
     private final Map<String, Object> arguments = new LinkedHashMap<>();
+
+    @GuardedBy("this")
     private final Set<String> keys = new LinkedHashSet<>();
+
     private final boolean needsUser;
+
+    @GuardedBy("this")
     private boolean isAllowed;
+
+    @GuardedBy("this")
     private boolean isRead;
+
+    @GuardedBy("this")
     private boolean hasUsedGrant;
+
+    @GuardedBy("this")
     private int omittedKeys;
+
+    @GuardedBy("this")
     private String user = "";
+
+    @GuardedBy("this")
     private long revision;
+
+    @GuardedBy("this")
     private long v2Index;
+
+    @GuardedBy("this")
     private boolean isEnded;
 
     CallAudit(AuditLog log, Principal.Origin origin, AuthState auth) {
@@ -148,6 +170,7 @@ final class CallAudit implements Rpc.Footprint {
         }
     }
 
+    @GuardedBy("this")
     private void collect(MessageOrBuilder request) {
         // Grants name keys without using them.
         if (request instanceof Permission granted) {
@@ -241,6 +264,7 @@ final class CallAudit implements Rpc.Footprint {
         clearRequest();
     }
 
+    @GuardedBy("this")
     private void clearRequest() {
         keys.clear();
         arguments.clear();

@@ -1,5 +1,6 @@
 package dev.pharos.server.api.grpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.server.observation.usage.TrafficMeter;
 import dev.pharos.server.observation.usage.Usage;
 import dev.pharos.server.observation.usage.UsageTable;
@@ -29,10 +30,19 @@ final class CallUsage implements Rpc.Footprint {
     private final String address;
     private final boolean isUnary;
 
+    @GuardedBy("this")
     private @Nullable Object request;
+
+    @GuardedBy("this")
     private Usage sums = new Usage();
+
+    @GuardedBy("this")
     private boolean isCounted = true;
+
+    @GuardedBy("this")
     private Bytes key = Bytes.EMPTY;
+
+    @GuardedBy("this")
     private boolean isKeyWritten;
 
     CallUsage(TrafficMeter meter, Rpc rpc, Account account, String address, boolean isUnary) {
@@ -100,7 +110,9 @@ final class CallUsage implements Rpc.Footprint {
         if (sums.get(Measure.REJECTED) > 0) {
             meter.onRejection();
         }
-        meter.count(this::addTo);
+        Bytes countedKey = key;
+        Usage counted = sums;
+        meter.count(table -> addTo(table, countedKey, counted));
         sums = new Usage();
         request = null;
         key = Bytes.EMPTY;
@@ -108,12 +120,12 @@ final class CallUsage implements Rpc.Footprint {
         isCounted = true;
     }
 
-    private void addTo(UsageTable table) {
-        if (!key.isEmpty()) {
-            table.addToKey(key.toByteString(), sums);
+    private void addTo(UsageTable table, Bytes countedKey, Usage counted) {
+        if (!countedKey.isEmpty()) {
+            table.addToKey(countedKey.toByteString(), counted);
         }
         Tenant tenant = account.tenant();
-        table.addToClient(tenant.kind() == Tenant.Kind.USER ? tenant.name() : "", address, sums);
+        table.addToClient(tenant.kind() == Tenant.Kind.USER ? tenant.name() : "", address, counted);
     }
 
     @Override

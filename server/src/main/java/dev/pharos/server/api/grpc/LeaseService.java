@@ -1,5 +1,6 @@
 package dev.pharos.server.api.grpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.error.EtcdError;
@@ -96,9 +97,17 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         private final ServerCallStreamObserver<LeaseKeepAliveResponse> call;
         private final LongFunction<CompletionStage<LeaseKeepAliveResponse>> renewal;
         private final Consumer<LeaseKeepAliveCall> onEnd;
+
+        @GuardedBy("this")
         private boolean renewing;
+
+        @GuardedBy("this")
         private boolean halfClosed;
+
+        @GuardedBy("this")
         private boolean ended;
+
+        @GuardedBy("this")
         private boolean wantsRequest;
 
         /** @param onEnd called when the stream has ended, possibly more than once */
@@ -163,6 +172,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             fail(EtcdError.STOPPED.toException());
         }
 
+        @GuardedBy("this")
         private void end() {
             ended = true;
             onEnd.accept(this);

@@ -1,5 +1,6 @@
 package dev.pharos.server.api.grpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import dev.pharos.kvstore.failpoint.Failpoint;
@@ -33,8 +34,14 @@ final class RangeStreamCall {
     private @Nullable ReadView view;
     private @Nullable RangeScan scan;
     private int chunkPairs = INITIAL_CHUNK_PAIRS;
+
+    @GuardedBy("this")
     private boolean started;
+
+    @GuardedBy("this")
     private boolean sending;
+
+    @GuardedBy("this")
     private boolean ended;
 
     RangeStreamCall(

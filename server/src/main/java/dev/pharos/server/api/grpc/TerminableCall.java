@@ -1,5 +1,6 @@
 package dev.pharos.server.api.grpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -11,6 +12,7 @@ import io.grpc.Status;
  * is being sent.
  */
 class TerminableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    @GuardedBy("this")
     private boolean ended;
 
     TerminableCall(ServerCall<Q, A> call) {

@@ -1,5 +1,6 @@
 package dev.pharos.server.api.v2;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.Append;
@@ -100,11 +101,22 @@ public final class V2PeerStatistics {
 
     /** The appends in one direction: their number, and their rates in the last full second or so. */
     private static final class Traffic {
+        @GuardedBy("this")
         private long count;
+
+        @GuardedBy("this")
         private long windowStart = System.nanoTime();
+
+        @GuardedBy("this")
         private long windowCount;
+
+        @GuardedBy("this")
         private long windowBytes;
+
+        @GuardedBy("this")
         private double countRate;
+
+        @GuardedBy("this")
         private double byteRate;
 
         synchronized void count(Append append) {
@@ -116,6 +128,7 @@ public final class V2PeerStatistics {
             }
         }
 
+        @GuardedBy("this")
         private void advanceWindow() {
             long now = System.nanoTime();
             double seconds = (now - windowStart) / NANOS_PER_SECOND;
@@ -140,19 +153,38 @@ public final class V2PeerStatistics {
 
     /** Times one append at a time, until the follower confirms that its disk has it. */
     private static final class Follower {
+        @GuardedBy("this")
         private long successes;
+
+        @GuardedBy("this")
         private long failures;
 
         /** The last index of the append that is being timed; 0 if there is none. */
+        @GuardedBy("this")
         private long timedIndex;
 
+        @GuardedBy("this")
         private long timedTerm;
+
+        @GuardedBy("this")
         private long sentNanos;
+
+        @GuardedBy("this")
         private long samples;
+
+        @GuardedBy("this")
         private double lastMillis;
+
+        @GuardedBy("this")
         private double minMillis;
+
+        @GuardedBy("this")
         private double maxMillis;
+
+        @GuardedBy("this")
         private double sum;
+
+        @GuardedBy("this")
         private double sumOfSquares;
 
         synchronized void onSent(Append append) {

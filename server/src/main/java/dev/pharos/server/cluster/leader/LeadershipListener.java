@@ -1,5 +1,6 @@
 package dev.pharos.server.cluster.leader;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.apply.KvStateMachine.TermListener;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.raft.model.RaftEvent;
@@ -33,15 +34,22 @@ public final class LeadershipListener implements RaftObserver, TermListener {
     private final Consumer<Heartbeat> onLostEntries;
     private volatile Instant leaderSince = Instant.now();
     private long leader;
+
+    @GuardedBy("this")
     private long leadingTerm;
+
+    @GuardedBy("this")
     private long appliedTerm;
 
     /** The last term in which this member has voted or stood for election. */
+    @GuardedBy("this")
     private long electionTerm;
 
+    @GuardedBy("this")
     private boolean hasKnownLeader;
 
     /** When the whole cluster restarted. A restart is assumed if this member saw the election of its first leader. */
+    @GuardedBy("this")
     private OptionalLong restartNanos = OptionalLong.empty();
 
     /**
@@ -110,6 +118,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
      * Starts lease expiry once this leader has applied all lease entries of earlier leaders. All leases
      * are extended by an election timeout, because no client could renew them during the election.
      */
+    @GuardedBy("this")
     private void promoteLeasesIfLeading() {
         if (leadingTerm == 0 || leadingTerm != appliedTerm) {
             return;
@@ -146,6 +155,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
     }
 
     /** Cold JVMs under heavy load often hold another election, which must not end the leases' grace period. */
+    @GuardedBy("this")
     private void detectRestart(RoleChanged taken) {
         if (taken.leader() == 0) {
             electionTerm = taken.role() == RoleName.PRE_CANDIDATE ? electionTerm : taken.term();

@@ -1,5 +1,6 @@
 package dev.pharos.server.cluster.peer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.server.cluster.peer.connection.PeerConnectionContext;
 import dev.pharos.server.cluster.peer.connection.PeerConnections;
@@ -22,6 +23,8 @@ final class PeerRegistry {
 
     private final PeerConnectionContext context;
     private volatile KnownPeers state = new KnownPeers(Map.of(), Map.of(), Set.of());
+
+    @GuardedBy("this")
     private boolean closed;
 
     /**

@@ -1,6 +1,7 @@
 package dev.pharos.server.cluster.peer;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.raft.codec.MalformedRecordException;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
@@ -35,7 +36,11 @@ final class SnapshotReceiver {
     private final PeerRegistry registry;
     private final SnapshotSink sink;
     private final Executor writerThreads;
+
+    @GuardedBy("this")
     private final Map<Long, SnapshotReceiveRequest> transfers = new HashMap<>();
+
+    @GuardedBy("this")
     private boolean closed;
 
     SnapshotReceiver(PeerConnectionContext context, PeerRegistry registry, SnapshotSink sink, Executor writerThreads) {

@@ -67,13 +67,17 @@ public final class AuditLog implements AutoCloseable {
 
     /** The characters that one user may add for one kind of record. */
     private static final class Allowance {
+        @GuardedBy("this")
         private final TokenBucket chars;
+
+        @GuardedBy("this")
         private long skipped;
 
         Allowance(Kind kind) {
             this.chars = new TokenBucket(kind.burstChars, 1e9 / kind.charsPerSecond, System.nanoTime());
         }
 
+        @GuardedBy("this")
         boolean isUsedUp() {
             return chars.available(System.nanoTime()) <= 0;
         }

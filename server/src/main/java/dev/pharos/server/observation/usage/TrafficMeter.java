@@ -92,6 +92,7 @@ public final class TrafficMeter {
 
     /** What some threads have counted since the last collection. */
     private static final class Stripe {
+        @GuardedBy("this")
         private UsageTable table = new UsageTable(MAX_NAMES);
 
         synchronized void count(Consumer<UsageTable> counting) {

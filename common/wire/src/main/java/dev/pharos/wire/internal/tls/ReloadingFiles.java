@@ -1,5 +1,6 @@
 package dev.pharos.wire.internal.tls;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +26,10 @@ public final class ReloadingFiles<T> {
     private final Consumer<String> onFailure;
 
     /** The versions of the files at the last attempt to load them. */
+    @GuardedBy("this")
     private List<Object> loadedVersions;
 
+    @GuardedBy("this")
     private long triedNanos;
 
     private volatile T value;

@@ -1,5 +1,6 @@
 package dev.pharos.spring.internal.connection;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.metrics.ClientMetrics;
@@ -33,8 +34,12 @@ public final class ClientFactory implements AutoCloseable {
             .walk(frames -> frames.anyMatch(frame ->
                     frame.getClassName().equals("org.springframework.boot.test.context.SpringBootContextLoader")));
 
+    @GuardedBy("this")
     private final List<Client> clients = new ArrayList<>();
+
+    @GuardedBy("this")
     private @Nullable EmbeddedServer server;
+
     private volatile Consumer<Throwable> failureListener = failure -> {};
 
     /**

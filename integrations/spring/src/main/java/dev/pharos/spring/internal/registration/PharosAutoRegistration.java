@@ -2,6 +2,7 @@ package dev.pharos.spring.internal.registration;
 
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationState;
@@ -41,7 +42,11 @@ public final class PharosAutoRegistration implements AutoServiceRegistration, Sm
     private final PharosRegistration instance;
     private final RegistrationProperties properties;
     private final Duration timeout;
+
+    @GuardedBy("this")
     private boolean isRunning;
+
+    @GuardedBy("this")
     private boolean isReady;
 
     /** Creates the registration, for which startup waits up to the timeout. */

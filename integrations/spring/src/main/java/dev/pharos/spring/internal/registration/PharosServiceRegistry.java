@@ -1,5 +1,6 @@
 package dev.pharos.spring.internal.registration;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
@@ -26,7 +27,11 @@ public final class PharosServiceRegistry implements ServiceRegistry<PharosRegist
     /** Publishes the worse of two statuses, so that neither the operator nor the readiness undoes the other. */
     private static final class Entry {
         final Registration registration;
+
+        @GuardedBy("this")
         private InstanceStatus chosen;
+
+        @GuardedBy("this")
         private boolean isReady = true;
 
         Entry(Registration registration, InstanceStatus initial) {
@@ -44,6 +49,7 @@ public final class PharosServiceRegistry implements ServiceRegistry<PharosRegist
             publish();
         }
 
+        @GuardedBy("this")
         private void publish() {
             registration.setStatus(isReady ? chosen : chosen.orWorse(InstanceStatus.FAILING));
         }

@@ -1,11 +1,15 @@
 package dev.pharos.server.cluster.peer.connection;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.List;
 import java.util.Optional;
 
 /** The peer URLs of a member, which are tried in turn. Thread-safe. */
 final class PeerAddressRotation {
+    @GuardedBy("this")
     private List<PeerUrl> urls = List.of();
+
+    @GuardedBy("this")
     private int current;
 
     synchronized void replace(List<PeerUrl> newUrls) {

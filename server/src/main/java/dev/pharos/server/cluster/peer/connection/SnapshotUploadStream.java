@@ -2,6 +2,7 @@ package dev.pharos.server.cluster.peer.connection;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -146,6 +147,7 @@ public final class SnapshotUploadStream extends OutputStream {
 
     /** Passes events from the event loop to the blocked thread. Thread-safe. */
     private static final class PendingResponse {
+        @GuardedBy("this")
         private @Nullable PeerResponse result;
 
         PeerResponseReader reader() {
