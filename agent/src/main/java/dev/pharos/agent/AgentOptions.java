@@ -1,6 +1,6 @@
 package dev.pharos.agent;
 
-import dev.pharos.agent.dns.DnsServer.DnsOptions;
+import dev.pharos.agent.dns.DnsOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -35,7 +35,7 @@ import dev.pharos.raft.storage.LogIdentity;
 import dev.pharos.raft.storage.MemberStorage;
 import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.server.api.console.WebConsole;
-import dev.pharos.server.api.gateway.JsonGateway.ResponseMemoryLimiter;
+import dev.pharos.server.api.gateway.ResponseMemoryLimiter;
 import dev.pharos.server.api.http.HttpRouter.Monitoring;
 import dev.pharos.server.api.v2.V2Api;
 import dev.pharos.server.api.v2.V2PeerStatistics;

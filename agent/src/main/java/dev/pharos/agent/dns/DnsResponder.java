@@ -1,7 +1,6 @@
 package dev.pharos.agent.dns;
 
 import com.codahale.metrics.Counter;
-import dev.pharos.agent.dns.DnsServer.DnsOptions;
 import dev.pharos.agent.dns.DnsZone.Answer;
 import dev.pharos.agent.dns.DnsZone.Entry;
 import dev.pharos.runtime.process.ToolMetrics;

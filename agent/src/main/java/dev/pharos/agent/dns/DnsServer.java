@@ -31,7 +31,6 @@ import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -160,27 +159,5 @@ public final class DnsServer implements AutoCloseable {
     @Override
     public void close() {
         EventLoopShutdown.complete(loop);
-    }
-
-    /**
-     * How queries are answered.
-     *
-     * @param ttl of the answers for services without the setting {@code dns-ttl}
-     * @param negativeTtl how long resolvers may remember that a name or a type doesn't exist
-     * @param maxStale how long answers are still given while the registry is unavailable
-     * @param answerLimit the number of instances in an answer; others are left out without notice
-     * @param isOnlyPassing whether instances that are warming or degraded are left out
-     */
-    public record DnsOptions(
-            Duration ttl, Duration negativeTtl, Duration maxStale, int answerLimit, boolean isOnlyPassing) {
-        /** As many SRV records as a TCP message surely holds with their addresses. */
-        public static final int MAX_ANSWERS = 500;
-
-        public DnsOptions {
-            if (answerLimit < 1 || answerLimit > MAX_ANSWERS) {
-                throw new IllegalArgumentException(
-                        "--dns-answer-limit must be from 1 to " + MAX_ANSWERS + ", not " + answerLimit);
-            }
-        }
     }
 }

@@ -3,7 +3,6 @@ package dev.pharos.agent.dns;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import com.google.common.collect.Lists;
-import dev.pharos.agent.dns.DnsServer.DnsOptions;
 import dev.pharos.agent.dns.ServiceIndex.Instance;
 import dev.pharos.agent.dns.ServiceIndex.Service;
 import dev.pharos.formats.registry.InstanceAttributes;

@@ -3,7 +3,6 @@ package dev.pharos.agent.dns;
 import com.google.common.collect.Lists;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.pharos.agent.dns.DnsServer.DnsOptions;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;

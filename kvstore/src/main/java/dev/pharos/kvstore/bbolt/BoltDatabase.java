@@ -119,15 +119,6 @@ public final class BoltDatabase implements AutoCloseable {
         }
     }
 
-    /** A database file is damaged or isn't a bbolt database. The message names the page. */
-    public static final class BoltDatabaseException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        BoltDatabaseException(String message) {
-            super(message);
-        }
-    }
-
     /** Finds the current meta page: the one with a valid checksum and the higher transaction id. */
     private record MetaPageReader(BufferedFileReader file, long size) {
 

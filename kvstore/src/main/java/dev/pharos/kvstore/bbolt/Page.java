@@ -1,6 +1,5 @@
 package dev.pharos.kvstore.bbolt;
 
-import dev.pharos.kvstore.bbolt.BoltDatabase.BoltDatabaseException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 

@@ -1,6 +1,5 @@
 package dev.pharos.kvstore.bbolt;
 
-import dev.pharos.kvstore.bbolt.BoltDatabase.BoltDatabaseException;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.backend.BackendException;
-import dev.pharos.kvstore.bbolt.BoltDatabase.BoltDatabaseException;
+import dev.pharos.kvstore.bbolt.BoltDatabaseException;
 import dev.pharos.kvstore.datadir.DataDirContent.Broken;
 import dev.pharos.kvstore.datadir.DataDirContent.EtcdMember;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;

@@ -7,7 +7,7 @@ import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.BackendException;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.bbolt.BoltDatabase;
-import dev.pharos.kvstore.bbolt.BoltDatabase.BoltDatabaseException;
+import dev.pharos.kvstore.bbolt.BoltDatabaseException;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.kvstore.datadir.DataDirContent.Broken;

@@ -7,7 +7,7 @@ import dev.pharos.kvstore.apply.MembershipRules;
 import dev.pharos.kvstore.backend.Backend.BackendOptions;
 import dev.pharos.kvstore.backend.BackendException;
 import dev.pharos.kvstore.bbolt.BoltDatabase;
-import dev.pharos.kvstore.bbolt.BoltDatabase.BoltDatabaseException;
+import dev.pharos.kvstore.bbolt.BoltDatabaseException;
 import dev.pharos.kvstore.bbolt.BucketCursor;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterStateStore;

@@ -3,7 +3,6 @@ package dev.pharos.kvstore.bbolt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.kvstore.bbolt.BoltDatabase.BoltDatabaseException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

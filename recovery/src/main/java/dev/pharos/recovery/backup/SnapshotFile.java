@@ -6,7 +6,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.rpc.ResponseStream;
 import dev.pharos.kvstore.backup.AuthHistory;
 import dev.pharos.kvstore.bbolt.BoltDatabase;
-import dev.pharos.kvstore.bbolt.BoltDatabase.BoltDatabaseException;
+import dev.pharos.kvstore.bbolt.BoltDatabaseException;
 import dev.pharos.kvstore.bbolt.BucketCursor;
 import dev.pharos.kvstore.bbolt.SnapshotFileDigest;
 import dev.pharos.kvstore.bbolt.StoredBucket;

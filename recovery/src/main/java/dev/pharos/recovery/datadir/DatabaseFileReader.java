@@ -3,7 +3,7 @@ package dev.pharos.recovery.datadir;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.pharos.kvstore.bbolt.BoltDatabase;
-import dev.pharos.kvstore.bbolt.BoltDatabase.BoltDatabaseException;
+import dev.pharos.kvstore.bbolt.BoltDatabaseException;
 import dev.pharos.kvstore.bbolt.BucketCursor;
 import dev.pharos.kvstore.bbolt.StoredBucket;
 import dev.pharos.runtime.process.ExitException;

@@ -4,7 +4,7 @@ import com.google.common.primitives.Ints;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.server.api.console.WebConsole;
 import dev.pharos.server.api.gateway.JsonGateway;
-import dev.pharos.server.api.gateway.JsonGateway.ResponseMemoryLimiter;
+import dev.pharos.server.api.gateway.ResponseMemoryLimiter;
 import dev.pharos.server.api.http.HttpAccessPolicy;
 import dev.pharos.server.api.http.HttpRouter;
 import dev.pharos.server.api.http.HttpRouter.Monitoring;

@@ -1,7 +1,6 @@
 package dev.pharos.server.api.gateway;
 
 import com.google.protobuf.Message;
-import dev.pharos.server.api.gateway.JsonGateway.ResponseMemoryLimiter;
 import dev.pharos.server.network.http.json.JsonObjectSplitter;
 import dev.pharos.server.network.http.json.ProtobufJsonReader;
 import dev.pharos.server.network.http.json.ProtobufJsonReader.InvalidJsonException;

@@ -93,20 +93,6 @@ public final class JsonGateway {
         return new HttpGatewayCall(exchange, settings, method.get());
     }
 
-    /** Limits the memory for responses that are built completely before they are sent as JSON. Thread-safe. */
-    @FunctionalInterface
-    public interface ResponseMemoryLimiter {
-        /**
-         * Reserves memory before a response is built.
-         *
-         * @param headers the headers of the call, which identify the tenant to charge
-         * @param bytes length of the response in protobuf
-         * @return releases the memory, when the response is sent or dropped; may run more than once
-         * @throws io.grpc.StatusRuntimeException if there is not enough memory
-         */
-        Runnable reserve(Metadata headers, long bytes);
-    }
-
     /** Upgrades a connection to a WebSocket for one gateway call, when the upgrade request has ended. */
     private static final class WebsocketUpgrade implements ExchangeListener, ProtocolUpgrade {
         /** The only supported sub-protocol, which carries the token. */

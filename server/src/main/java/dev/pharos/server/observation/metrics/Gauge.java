@@ -1,6 +1,5 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.MetricRegistry.SampleWriter;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 

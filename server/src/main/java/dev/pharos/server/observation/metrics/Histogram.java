@@ -1,6 +1,5 @@
 package dev.pharos.server.observation.metrics;
 
-import dev.pharos.server.observation.metrics.MetricRegistry.SampleWriter;
 import java.util.Arrays;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;

@@ -1,7 +1,6 @@
 package dev.pharos.server.observation.metrics;
 
 import dev.pharos.server.observation.metrics.MetricRegistry.CallbackMetric;
-import dev.pharos.server.observation.metrics.MetricRegistry.SampleWriter;
 import dev.pharos.server.observation.metrics.MetricRegistry.Summary;
 
 /** A metric instrument that can write its current value. */
