@@ -8,7 +8,6 @@ import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.lease.RenewalQueue.RenewalRequest;
 import dev.pharos.client.lease.RenewalQueue.RenewalResult;
-import dev.pharos.client.lease.RenewalScheduler.SerialScheduler;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;

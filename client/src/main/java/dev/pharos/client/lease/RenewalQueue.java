@@ -4,7 +4,6 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import dev.pharos.client.internal.channel.RequestStream;
 import dev.pharos.client.internal.channel.StreamListener;
-import dev.pharos.client.lease.RenewalScheduler.SerialScheduler;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.wire.error.EtcdError;

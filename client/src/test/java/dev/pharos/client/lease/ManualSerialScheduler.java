@@ -1,6 +1,5 @@
 package dev.pharos.client.lease;
 
-import dev.pharos.client.lease.RenewalScheduler.SerialScheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;

@@ -9,7 +9,7 @@ import dev.pharos.client.internal.Futures.TransportThread;
 import dev.pharos.client.internal.IncompatibleLibraryError;
 import dev.pharos.client.internal.channel.ConnectionOptions.Login;
 import dev.pharos.client.internal.failover.ActiveEndpoint;
-import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
+import dev.pharos.client.internal.failover.FailoverContext;
 import dev.pharos.client.internal.failover.RankedEndpoints;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;

@@ -3,8 +3,8 @@ package dev.pharos.client.internal.channel;
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
-import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
 import dev.pharos.client.internal.failover.ActiveEndpoint.TrackedCall;
+import dev.pharos.client.internal.failover.FailoverContext;
 import dev.pharos.client.internal.failover.ResponseTimer;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;

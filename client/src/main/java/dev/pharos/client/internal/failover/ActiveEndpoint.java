@@ -5,21 +5,16 @@ import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 
 import dev.pharos.client.internal.failover.EndpointSearch.Requirement;
 import dev.pharos.client.model.Endpoint;
-import dev.pharos.wire.internal.ExponentialBackoff;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -327,27 +322,6 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
             endSearchIfIdle();
         });
         endpoints.members().forEach(MemberConnection::close);
-    }
-
-    /**
-     * What failover depends on: a scheduler, a clock, a random source and a setting.
-     *
-     * @param scheduler runs its tasks one after the other
-     * @param nanoClock the time as {@link System#nanoTime} returns it
-     * @param failbackInterval after which time, varied by up to 50 %, a client tries to return to its preferred member
-     */
-    public record FailoverContext(
-            ScheduledExecutorService scheduler,
-            LongSupplier nanoClock,
-            RandomGenerator random,
-            Duration failbackInterval) {
-
-        /**
-         * Creates the backoff for calls and connections. It finds a server within a second after the server is back.
-         */
-        public static ExponentialBackoff newBackoff() {
-            return new ExponentialBackoff(Duration.ofMillis(30), Duration.ofMillis(960));
-        }
     }
 
     /** A call or stream in progress that can be moved to another member. Called on the scheduler's thread. */

@@ -2,7 +2,6 @@ package dev.pharos.client.internal.failover;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
-import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
 import dev.pharos.wire.internal.ExponentialBackoff;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,6 @@ package dev.pharos.client.internal.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.client.internal.failover.ActiveEndpoint.FailoverContext;
 import dev.pharos.client.internal.failover.ActiveEndpoint.TrackedCall;
 import dev.pharos.client.internal.failover.FakeMember.State;
 import dev.pharos.client.model.Endpoint;

@@ -3,7 +3,6 @@ package dev.pharos.client.lease;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pharos.client.internal.CallbackDispatcher;
-import dev.pharos.client.lease.RenewalScheduler.SerialScheduler;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.races.Race;
 import java.util.concurrent.Future;
