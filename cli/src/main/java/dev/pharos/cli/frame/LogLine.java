@@ -1,6 +1,6 @@
 package dev.pharos.cli.frame;
 
-import dev.pharos.cli.frame.output.JsonText;
+import dev.pharos.runtime.text.JsonText;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

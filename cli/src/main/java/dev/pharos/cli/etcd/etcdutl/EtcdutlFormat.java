@@ -1,12 +1,12 @@
 package dev.pharos.cli.etcd.etcdutl;
 
 import dev.pharos.cli.frame.output.BoxTable;
-import dev.pharos.cli.frame.output.JsonText;
 import dev.pharos.kvstore.mvcc.KeyValueHash;
 import dev.pharos.recovery.datadir.SnapshotStatusReader.SnapshotStatus;
 import dev.pharos.runtime.process.ExitCode;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.EtcdNumberFormat;
+import dev.pharos.runtime.text.JsonText;
 import java.util.List;
 import java.util.Locale;
 

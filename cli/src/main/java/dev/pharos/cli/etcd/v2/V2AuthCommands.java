@@ -6,9 +6,9 @@ import dev.pharos.cli.etcd.v2.client.V2Request;
 import dev.pharos.cli.etcd.v2.client.V2Response;
 import dev.pharos.cli.frame.ParsedArguments;
 import dev.pharos.cli.frame.PasswordPrompt;
-import dev.pharos.cli.frame.output.JsonText;
 import dev.pharos.cli.frame.output.OutputBuffer;
 import dev.pharos.runtime.process.ExitException;
+import dev.pharos.runtime.text.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -11,6 +11,7 @@ import dev.pharos.cli.frame.output.ResponseFormat.EndpointHealthResult;
 import dev.pharos.cli.frame.output.ResponseFormat.EndpointResponse;
 import dev.pharos.runtime.text.ByteTextDuration;
 import dev.pharos.runtime.text.EtcdNumberFormat;
+import dev.pharos.runtime.text.JsonText;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;

@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.runtime.budget.TokenBucket;
 import dev.pharos.runtime.process.LogThrottle;
+import dev.pharos.runtime.text.JsonText;
 import dev.pharos.server.observation.log.LogOptions.LogRotation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -185,7 +186,7 @@ public final class AuditLog implements AutoCloseable {
         timed.put("ts", Instant.now().truncatedTo(ChronoUnit.MICROS));
         timed.putAll(record);
         StringBuilder line = new StringBuilder();
-        JsonText.appendValue(line, timed);
+        JsonText.forServerLog(line).value(timed);
         return line.toString();
     }
 

@@ -1,5 +1,6 @@
 package dev.pharos.server.observation.log;
 
+import dev.pharos.runtime.text.JsonText;
 import dev.pharos.runtime.text.TerminalText;
 import dev.pharos.server.observation.log.LogOptions.LogFormat;
 import java.util.function.BiConsumer;
@@ -33,9 +34,9 @@ final class LogLine implements LogEntry {
     private void startJson(Head head) {
         text.append("{\"level\":\"").append(head.level().label());
         text.append("\",\"ts\":\"").append(head.time()).append("\",\"caller\":");
-        JsonText.appendString(text, head.caller());
+        JsonText.forServerLog(text).string(head.caller());
         text.append(",\"msg\":");
-        JsonText.appendString(text, head.message());
+        JsonText.forServerLog(text).string(head.message());
         hasFields = true;
     }
 
@@ -53,9 +54,9 @@ final class LogLine implements LogEntry {
             case CONSOLE -> text.append(hasFields ? ", " : "\t{");
         }
         hasFields = true;
-        JsonText.appendString(text, name);
+        JsonText.forServerLog(text).string(name);
         text.append(format == LogFormat.CONSOLE ? ": " : ":");
-        JsonText.appendValue(text, value);
+        JsonText.forServerLog(text).value(value);
         return this;
     }
 

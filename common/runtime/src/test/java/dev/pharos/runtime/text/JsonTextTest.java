@@ -1,8 +1,7 @@
-package dev.pharos.cli.frame.output;
+package dev.pharos.runtime.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.runtime.text.ByteText;
 import org.junit.jupiter.api.Test;
 
 final class JsonTextTest {
