@@ -654,14 +654,27 @@ public final class RunningHaproxy implements SyncTarget {
         private static String line(BackendSection backend, ServerLine server, ServerState state) {
             return String.join(
                     " ",
-                    "1 " + backend.name() + " 1 " + server.name(),
-                    state.address() + " 0 0",
-                    server.weight() + " " + server.weight(),
-                    state.field("srv_time_since_last_change") + " " + state.field("srv_check_status"),
-                    "2 0 6 0 0 0 -",
+                    "1", // be_id
+                    backend.name(),
+                    "1", // srv_id
+                    server.name(),
+                    state.address(),
+                    "0", // srv_op_state: stopped
+                    "0", // srv_admin_state: neither in maintenance nor draining
+                    server.weight() + " " + server.weight(), // srv_uweight, srv_iweight
+                    state.field("srv_time_since_last_change"),
+                    state.field("srv_check_status"),
+                    "2", // srv_check_result: failed
+                    "0", // srv_check_health: no successful checks
+                    "6", // srv_check_state: configured (2) and enabled (4)
+                    "0", // srv_agent_state: no agent check
+                    "0 0", // bk_f_forced_id, srv_f_forced_id: match by name
+                    "-", // srv_fqdn
                     server.address().port(),
-                    "- " + (server.options().has("ssl") ? "1" : "0"),
-                    "0 - - 0\n");
+                    "-", // srvrecord
+                    server.options().has("ssl") ? "1" : "0", // srv_use_ssl
+                    "0 -", // srv_check_port, srv_check_addr
+                    "- 0\n"); // srv_agent_addr, srv_agent_port
         }
 
         /** Empties the file. It isn't deleted, because HAProxy warns if it is missing. */
