@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Consul's and Eureka's API while members and agents fail. */
 @Timeout(300)
-final class FrontFaultsTest {
+final class ConsulAndEurekaFaultsTest {
     private static final String HEALTH = "health/service/orders?passing";
 
     private final ApiClient consul = ApiClient.consul();

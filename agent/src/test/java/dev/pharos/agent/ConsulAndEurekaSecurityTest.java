@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What strangers and other tenants can do at the ports of Consul's and Eureka's API. The agent is root. */
 @Timeout(900)
 @Tag("long")
-final class FrontSecurityTest {
+final class ConsulAndEurekaSecurityTest {
     private static final String REGISTER = "agent/service/register";
     private static final ApiClient CONSUL = ApiClient.consul();
     private static final ApiClient EUREKA = ApiClient.eureka();

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Other people's clients run unchanged. The service web has one instance of each origin, all at one web server. */
 @Timeout(240)
 @Tag("nightly")
-final class FrontClientsTest {
+final class ConsulAndEurekaClientsTest {
     private static final ApiClient CONSUL = ApiClient.consul();
     private static final ApiClient EUREKA = ApiClient.eureka();
 
