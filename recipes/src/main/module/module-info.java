@@ -1,6 +1,6 @@
 /**
  * An automatic module cannot require anything, so the JVM would not resolve the libraries below that are real modules.
- * The other Pharos libraries are automatic modules, and use the internal packages.
+ * The other Pharos libraries use the internal packages.
  */
 module dev.pharos.recipes {
     requires transitive dev.pharos.client;
