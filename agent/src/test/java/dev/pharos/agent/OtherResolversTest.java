@@ -120,7 +120,7 @@ class OtherResolversTest {
             client.kv().put("discovery/orders/instances/a", "{host:'10.0.0.1',ports:{p:1}}");
             AgentLifecycle running = agent.start(cluster.endpoint());
             try (running) {
-                TestAgent.await(() -> assertThat(folder.resolve("data/dc1.services"))
+                TestAgent.await(() -> assertThat(folder.resolve("data/copies/dc1.services"))
                         .content(ISO_8859_1)
                         .contains("10.0.0.1"));
             }

@@ -362,7 +362,7 @@ final class ServicesCommandsTest {
                 .forEach(key -> client.kv().put(key, report));
         assertThat(run("settings", "orders", "failover=Far").err())
                 .contains("failover must be a list of up to 8 site names");
-        runSuccessfully("settings", "orders", "failover=far");
+        assertThat(run("settings", "orders", "failover=far").status()).isZero();
         runSuccessfully("settings", "payments", "export=true");
 
         client.kv().delete(site.freshKey("discovery/"));

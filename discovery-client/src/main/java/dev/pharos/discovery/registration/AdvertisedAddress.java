@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.List;
 import java.util.Optional;
 
@@ -77,7 +78,7 @@ public record AdvertisedAddress(String host, String reason) {
                 channel.connect(target);
                 return Optional.of(((InetSocketAddress) channel.getLocalAddress()).getAddress());
             }
-        } catch (IOException unreachable) {
+        } catch (IOException | UnsupportedAddressTypeException unreachable) {
             // There may be a route to another address.
         }
         return Optional.empty();

@@ -429,4 +429,20 @@ class ConfigImportTest extends ApplicationFixture {
                 }))
                 .isEqualTo("1 to 2");
     }
+
+    static class RangeFromMethod {
+        @Bean
+        Range range() {
+            return new Range();
+        }
+    }
+
+    @Test
+    void a_bean_that_must_be_updated_in_place_causes_a_warning(CapturedOutput output) {
+        start(RangeFromMethod.class, IMPORT);
+
+        client.kv().put(FILE, "range: {min: 3, max: 4}");
+
+        await().untilAsserted(() -> assertThat(output).contains("the bean range were updated one by one"));
+    }
 }

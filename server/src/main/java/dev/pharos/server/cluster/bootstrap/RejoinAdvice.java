@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 public final class RejoinAdvice {
     private RejoinAdvice() {}
 
-    /** @param formerId under which the cluster knows this member; empty if it does not know it */
+    /** Returns a sentence. {@code formerId} is empty if the cluster does not know this member. */
     public static String of(ServerOptions options, Optional<Long> formerId) {
         String name = TerminalText.shellWord(options.member().name());
         String restart = "start this member with an empty data directory";

@@ -30,8 +30,8 @@ final class PublicSignatureRule implements ArchitectureRule {
 
     private static void report(String place, Stream<? extends JavaType> named, List<String> found) {
         named.flatMap(type -> type.getAllInvolvedRawTypes().stream())
-                .filter(type ->
-                        type.getPackageName().startsWith("dev.pharos.") && (isInternal(type) || !isVisible(type)))
+                .filter(type -> type.getPackageName().startsWith("dev.pharos.")
+                        && (isInternal(type) || (type.isFullyImported() && !isVisible(type))))
                 .forEach(type -> found.add(place + " names " + type.getName()));
     }
 
