@@ -85,12 +85,9 @@ final class HostileRegistryTest {
         process = agent.startProcess(cluster.endpoint(), CONSUL.flag(), EUREKA.flag());
 
         agent.awaitAnswer("payments.service.pharos", Type.A, "10.0.0.3");
-        // A consistent read times out while a busy machine reads the truncated services again.
-        await(() -> {
-            ApiClient.Answer all = CONSUL.get("health/state/any?consistent");
-            assertThat(all.at("ServiceName")).contains("payments");
-            assertThat(all.headers().firstValue("X-Pharos-Truncated")).isPresent();
-        });
+        ApiClient.Answer all = CONSUL.get("health/state/any?consistent");
+        assertThat(all.at("ServiceName")).contains("payments");
+        assertThat(all.headers().firstValue("X-Pharos-Truncated")).isPresent();
         assertThat(EUREKA.with("Accept", "application/xml").get("apps").body()).contains("PAYMENTS");
         assertThat(metric("service_truncated{service=\"escapes\"}")).isOne();
         assertThat(metric("memory_bytes{part=\"registry\"}"))

@@ -282,6 +282,13 @@ public final class CatalogBudget {
                 }
                 groups.clear();
                 evicted.clear();
+                onRefillStarted();
+            }
+        }
+
+        @Override
+        public void onRefillStarted() {
+            synchronized (CatalogBudget.this) {
                 if (truncatedBeforeLoad.isEmpty()) {
                     truncatedBeforeLoad.addAll(truncated);
                 }

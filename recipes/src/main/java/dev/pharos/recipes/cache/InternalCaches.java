@@ -25,7 +25,10 @@ public final class InternalCaches {
         /** Forgets all keys, because the cache reads them again or is closed. */
         void clear();
 
-        /** The cache has read all keys since the last call of {@link #clear}. */
+        /** The cache begins to offer all omitted pairs again. */
+        void onRefillStarted();
+
+        /** The cache has offered all keys since {@link #clear} or {@link #onRefillStarted}. */
         void onLoaded();
 
         /** Admits a pair, replacing the earlier pair of its key, if there is room. This may evict other keys. */
@@ -38,7 +41,7 @@ public final class InternalCaches {
         /** Returns the keys that were evicted since the last call. */
         List<Bytes> takeEvicted();
 
-        /** Returns whether any pair was left out since the last call of {@link #clear}. */
+        /** Returns whether any pair was left out since {@link #clear} or {@link #onRefillStarted}. */
         boolean isTruncated();
 
         /** Returns the memory limit for one revision's events. If a revision exceeds it, the cache reloads. */

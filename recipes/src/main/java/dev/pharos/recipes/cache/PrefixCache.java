@@ -4,11 +4,14 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 import static dev.pharos.wire.internal.DetachedFutures.whenDone;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.hash.Hashing;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.watch.SelectiveListener;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.Scan;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
@@ -79,17 +82,17 @@ public final class PrefixCache implements AutoCloseable {
     /** The maximum interval between checks. Without it, one slow response would let the age grow for a long time. */
     private static final long MAX_CHECK_SECONDS = 10;
 
-    /** A reload reads the whole prefix, and any writer that fills the cache can cause one, so reloads back off. */
-    private static final Duration FIRST_RELOAD_DELAY = Duration.ofSeconds(2);
+    /** A refill reads the whole prefix, and any writer that fills the cache can cause one, so refills back off. */
+    private static final Duration FIRST_REFILL_DELAY = Duration.ofSeconds(2);
 
-    private static final Duration MAX_RELOAD_DELAY = Duration.ofMinutes(10);
+    private static final Duration MAX_REFILL_DELAY = Duration.ofMinutes(10);
 
     private final String prefix;
     private final @Nullable Admission admission;
     private final Optional<CacheFile> file;
     private final Executor callbacks;
     private final Client client;
-    private volatile Watcher watcher;
+    private final Watcher watcher;
     private final CompletableFuture<PrefixSnapshot> ready = new CompletableFuture<>();
 
     /** The futures of {@link #ready()}. As dependents of {@link #ready}, cancelled ones would leak in an outage. */
@@ -115,17 +118,13 @@ public final class PrefixCache implements AutoCloseable {
     private volatile boolean closed;
 
     @GuardedBy("this")
-    private final ExponentialBackoff reloadDelays = new ExponentialBackoff(FIRST_RELOAD_DELAY, MAX_RELOAD_DELAY);
+    private final ExponentialBackoff refillDelays = new ExponentialBackoff(FIRST_REFILL_DELAY, MAX_REFILL_DELAY);
 
     @GuardedBy("this")
-    private boolean isReloadScheduled;
+    private boolean isRefillScheduled;
 
     @GuardedBy("this")
-    private long reloadedAt = System.nanoTime();
-
-    /** The listener of the current watch. */
-    @GuardedBy("this")
-    private @Nullable Feed feed;
+    private long refilledAt = System.nanoTime();
 
     private PrefixCache(Client client, String prefix, Optional<CacheFile> file, @Nullable Admission admission) {
         this.admission = admission;
@@ -155,25 +154,21 @@ public final class PrefixCache implements AutoCloseable {
                         .toList());
     }
 
-    private synchronized Watcher watch() {
-        Feed next = admission == null ? new Feed() : new BoundedFeed(admission);
-        feed = next;
+    private Watcher watch() {
         WatchOptions options = WatchOptions.prefix(prefix).withInitialState();
-        return client.watchAsync(
-                admission == null ? options : options.withMaxRevisionBytes(admission.maxRevisionBytes()), next);
+        return admission == null
+                ? client.watchAsync(options, this::apply)
+                : client.watchAsync(
+                        options.withMaxRevisionBytes(admission.maxRevisionBytes()), new BoundedFeed(admission));
     }
 
-    /** Passes the events of one watch to the cache. */
-    private class Feed implements WatchListener {
-        @Override
-        public void onEvents(WatchBatch batch) {
-            apply(batch);
-        }
-    }
-
-    /** Omits the pairs that exceed the memory limit. After this feed is replaced, late calls have no effect. */
-    private final class BoundedFeed extends Feed implements SelectiveListener {
+    /** Passes the events of the watch to the cache, and omits the pairs that exceed the memory limit. */
+    private final class BoundedFeed implements WatchListener, SelectiveListener {
         private final Admission room;
+
+        /** The refill in progress. A load of the whole state supersedes it. */
+        @GuardedBy("PrefixCache.this")
+        private @Nullable Refill refill;
 
         /** The state that is being read; null at other times. */
         @GuardedBy("PrefixCache.this")
@@ -189,7 +184,7 @@ public final class PrefixCache implements AutoCloseable {
 
         private void onEvicted() {
             synchronized (PrefixCache.this) {
-                if (feed == this) {
+                if (!closed) {
                     settle();
                 }
             }
@@ -198,7 +193,8 @@ public final class PrefixCache implements AutoCloseable {
         @Override
         public void onLoadStarted() {
             synchronized (PrefixCache.this) {
-                isLoadStarting |= feed == this;
+                isLoadStarting = true;
+                refill = null;
             }
         }
 
@@ -216,7 +212,7 @@ public final class PrefixCache implements AutoCloseable {
         @Override
         public void onLoaded(KeyValue pair) {
             synchronized (PrefixCache.this) {
-                if (feed != this) {
+                if (closed) {
                     return;
                 }
                 Map<Bytes, KeyValue> loaded = loading();
@@ -231,7 +227,7 @@ public final class PrefixCache implements AutoCloseable {
         @Override
         public void onEvents(WatchBatch batch) {
             synchronized (PrefixCache.this) {
-                if (feed != this) {
+                if (closed) {
                     return;
                 }
                 if (batch.origin() == Origin.SNAPSHOT) {
@@ -240,6 +236,9 @@ public final class PrefixCache implements AutoCloseable {
                     room.onLoaded();
                     publish(CacheUpdate.between(snapshot, PrefixSnapshot.of(batch.revision(), pairs)), true);
                 } else {
+                    if (refill != null) {
+                        refill.exclude(batch);
+                    }
                     apply(select(batch));
                 }
                 settle();
@@ -249,8 +248,8 @@ public final class PrefixCache implements AutoCloseable {
         @GuardedBy("PrefixCache.this")
         private void settle() {
             dropEvicted();
-            if (loading == null) {
-                reloadIfTruncated();
+            if (loading == null && refill == null && room.isTruncated()) {
+                scheduleRefill();
             }
         }
 
@@ -295,31 +294,115 @@ public final class PrefixCache implements AutoCloseable {
 
         /** The cache does not learn when the pairs that it has left out are deleted, or when there is room for them. */
         @GuardedBy("PrefixCache.this")
-        private void reloadIfTruncated() {
-            if (room.isTruncated() && !isReloadScheduled) {
-                isReloadScheduled = true;
-                if (System.nanoTime() - reloadedAt > MAX_RELOAD_DELAY.toNanos()) {
-                    reloadDelays.reset();
+        private void scheduleRefill() {
+            if (!isRefillScheduled) {
+                isRefillScheduled = true;
+                if (System.nanoTime() - refilledAt > MAX_REFILL_DELAY.toNanos()) {
+                    refillDelays.reset();
                 }
-                long millis = reloadDelays.nextMillisWithJitter(ThreadLocalRandom.current());
+                long millis = refillDelays.nextMillisWithJitter(ThreadLocalRandom.current());
                 CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, callbacks)
-                        .execute(PrefixCache.this::reload);
+                        .execute(this::startRefill);
+            }
+        }
+
+        private void startRefill() {
+            Refill started = new Refill();
+            synchronized (PrefixCache.this) {
+                isRefillScheduled = false;
+                refilledAt = System.nanoTime();
+                if (closed || isLoadStarting || loading != null) {
+                    return;
+                }
+                refill = started;
+                room.onRefillStarted();
+            }
+            whenDone(
+                    watcher.syncAsync().thenCompose(started::read),
+                    (done, failure) -> endRefill(started, failure == null));
+        }
+
+        /** Returns whether the refill is still wanted. */
+        private boolean offer(Refill source, List<KeyValue> page) {
+            synchronized (PrefixCache.this) {
+                if (closed || refill != source) {
+                    return false;
+                }
+                List<WatchEvent> missing = page.stream()
+                        .filter(pair -> !room.has(pair.key()) && source.isCurrent(pair))
+                        .map(pair -> new WatchEvent(WatchEvent.Type.PUT, pair, Optional.empty()))
+                        .toList();
+                WatchBatch admitted = select(new WatchBatch(Origin.EVENTS, snapshot.revision(), missing));
+                if (!admitted.events().isEmpty()) {
+                    apply(admitted);
+                }
+                dropEvicted();
+                return true;
+            }
+        }
+
+        private void endRefill(Refill ended, boolean isComplete) {
+            synchronized (PrefixCache.this) {
+                if (closed || refill != ended) {
+                    return;
+                }
+                refill = null;
+                if (isComplete) {
+                    room.onLoaded();
+                    // Listeners learn from this update which keys are no longer omitted.
+                    apply(new WatchBatch(Origin.EVENTS, snapshot.revision(), List.of()));
+                }
+                if (!isComplete || room.isTruncated()) {
+                    scheduleRefill();
+                }
+            }
+        }
+
+        /**
+         * Offers the omitted pairs again while the watch continues, so that one writer's flood delays no other changes.
+         * It reads at a revision that the cache has reached. A pair is therefore current unless the watch has reported
+         * its key since the refill began.
+         */
+        private final class Refill {
+            /** Fingerprints, because a writer chooses the length of its keys. The cache's monitor guards them. */
+            private final Set<Long> changedKeys = new HashSet<>();
+
+            private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+            void exclude(WatchBatch batch) {
+                batch.events().forEach(event -> changedKeys.add(fingerprintOf(event.key())));
+            }
+
+            boolean isCurrent(KeyValue pair) {
+                return !changedKeys.contains(fingerprintOf(pair.key()));
+            }
+
+            private static long fingerprintOf(Bytes key) {
+                return Hashing.sha256().hashBytes(key.toByteArray()).asLong();
+            }
+
+            CompletableFuture<Void> read(long revision) {
+                Scan scan = client.kv().async().scan(Get.prefix(prefix).atRevision(revision));
+                readNextPage(scan);
+                return done.whenComplete((none, failure) -> scan.close());
+            }
+
+            private void readNextPage(Scan scan) {
+                whenDone(scan.next().thenApply(page -> !page.isEmpty() && offer(this, page)), (hasMore, failure) -> {
+                    if (failure != null) {
+                        done.completeExceptionally(failure);
+                    } else if (hasMore) {
+                        readNextPage(scan);
+                    } else {
+                        done.complete(null);
+                    }
+                });
             }
         }
     }
 
     private static WatchEvent deletionOf(KeyValue pair) {
         return new WatchEvent(WatchEvent.Type.DELETE, pair, Optional.empty());
-    }
-
-    private synchronized void reload() {
-        isReloadScheduled = false;
-        reloadedAt = System.nanoTime();
-        if (!closed) {
-            Watcher previous = watcher;
-            watcher = watch();
-            previous.close();
-        }
     }
 
     /** Returns the reason, such as a missing permission, if the servers currently reject the cache's requests. */
@@ -417,17 +500,8 @@ public final class PrefixCache implements AutoCloseable {
             return CompletableFuture.failedFuture(rejected.get());
         }
         long requestedAt = System.nanoTime();
-        Watcher syncing = watcher;
-        CompletableFuture<Long> synced = syncing.syncAsync();
-        return Futures.propagateCancellation(
-                synced,
-                synced.thenApply(revision -> setCurrentAt(requestedAt))
-                        .exceptionallyCompose(failure ->
-                                isReplaced(syncing) ? syncAsync() : CompletableFuture.failedFuture(failure)));
-    }
-
-    private synchronized boolean isReplaced(Watcher other) {
-        return !closed && watcher != other;
+        CompletableFuture<Long> synced = watcher.syncAsync();
+        return Futures.propagateCancellation(synced, synced.thenApply(revision -> setCurrentAt(requestedAt)));
     }
 
     /**
@@ -520,7 +594,7 @@ public final class PrefixCache implements AutoCloseable {
     public void close() {
         synchronized (this) {
             closed = true;
-            feed = null;
+
             if (admission != null) {
                 admission.clear();
             }
