@@ -270,4 +270,20 @@ final class KeepAliveLeaseTest {
         scheduler.advance(Duration.ofSeconds(TTL));
         assertThat(states).containsExactly(LeaseState.HELD);
     }
+
+    @Test
+    void thousands_of_leases_keep_one_stream_while_a_slow_server_responds() {
+        List<KeepAliveLease> leases =
+                LongStream.rangeClosed(1, 3_000).mapToObj(this::newLease).toList();
+
+        for (int responses = 0; responses < 3 * leases.size(); responses++) {
+            awaitRenewal();
+            scheduler.advance(THIRD.dividedBy(leases.size()));
+            server.answer(TTL);
+            scheduler.runDue();
+        }
+
+        assertThat(leases).allMatch(lease -> lease.state() == LeaseState.HELD);
+        assertThat(server.streams).isOne();
+    }
 }

@@ -75,7 +75,7 @@ final class LeasesTest extends ClientTestBase {
                             .toList();
             Await.until(() -> metric("etcd_debugging_lease_renewed_total", "") - renewals >= many);
             assertThat(kept).allMatch(lease -> lease.state() == LeaseState.HELD);
-            // The client replaces a stream whose responses are late, which can happen on a busy machine.
+            // A stalled machine causes a failover. KeepAliveLeaseTest checks the exact number with a simulated clock.
             assertThat(metric("grpc_server_started_total", "LeaseKeepAlive") - streams)
                     .isBetween(1.0, 5.0);
         }

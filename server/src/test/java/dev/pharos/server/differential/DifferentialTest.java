@@ -2,6 +2,7 @@ package dev.pharos.server.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
+import static org.assertj.core.api.Assertions.within;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -16,6 +17,7 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseLeasesRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseLeasesResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseStatus;
+import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +123,7 @@ final class DifferentialTest {
         private final Server real;
         private final String version;
         private final ResponseNormalizer normalizer;
+        private long slowestCallSeconds;
         private int marks;
         private long lastWatch = System.nanoTime();
 
@@ -144,6 +148,7 @@ final class DifferentialTest {
                 awaitCatchUp();
                 settle(when);
             }
+            long start = System.nanoTime();
             CompletableFuture<Reply> ourReply = ours.start(call);
             CompletableFuture<Reply> realReply = real.start(call);
             Reply expected = normalizer.of(call, realReply.join());
@@ -153,8 +158,20 @@ final class DifferentialTest {
                         "%s: etcd %s answers otherwise%s%netcd:   %s%npharos: %s",
                         when, version, recently(), expected, actual);
             }
+            slowestCallSeconds =
+                    Math.max(slowestCallSeconds, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start) + 1);
+            // Each server has started the lease during one call, read it during this one, and rounded the result.
+            assertThat(remainingTtl(ourReply.join()))
+                    .as("%s: the remaining TTL", when)
+                    .isCloseTo(remainingTtl(realReply.join()), within(2 * slowestCallSeconds + 1));
             learn(call, actual);
             return actual;
+        }
+
+        private static long remainingTtl(Reply reply) {
+            return reply instanceof Reply.Answer answer && answer.message() instanceof LeaseTimeToLiveResponse lease
+                    ? lease.getTTL()
+                    : 0;
         }
 
         private void learn(Step.Call call, Reply reply) {

@@ -30,7 +30,6 @@ import java.util.Set;
 
 /** Removes everything from a response that may differ between two servers with the same data. */
 final class ResponseNormalizer {
-    private static final long CLOCK_SECONDS = 600;
 
     private static final Set<String> FOUND_IN_TRANSACTIONS = Set.of(
             EtcdError.KEY_NOT_FOUND.message(),
@@ -168,13 +167,13 @@ final class ResponseNormalizer {
         };
     }
 
-    /** Removes a plausible remaining TTL, because the clocks of the servers differ. */
+    /** Removes a plausible remaining TTL, which the test compares with a tolerance. */
     private static Message timeToLive(LeaseTimeToLiveResponse lease) {
         List<ByteString> keys = new ArrayList<>(lease.getKeysList());
         keys.sort(ByteString.unsignedLexicographicalComparator());
         LeaseTimeToLiveResponse.Builder normal = lease.toBuilder().clearKeys().addAllKeys(keys);
         long used = lease.getGrantedTTL() - lease.getTTL();
-        return used >= 0 && used < CLOCK_SECONDS ? normal.clearTTL().build() : normal.build();
+        return used >= 0 && lease.getTTL() > 0 ? normal.clearTTL().build() : normal.build();
     }
 
     private static Message leases(LeaseLeasesResponse leases) {

@@ -1,5 +1,6 @@
 package dev.pharos.system;
 
+import java.util.Collections;
 import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
 import java.io.IOException;
@@ -53,25 +54,19 @@ final class ResourceMonitor {
 
         /**
          * Returns whether a series keeps growing after its first quarter, in which caches fill and code is compiled.
-         * Medians ignore the spikes of faults. A single step is no trend, so both later quarters must have grown. The
-         * growth must also exceed the spread within a quarter, because the median of a sawtooth depends on its phase.
+         * The minima ignore the spikes of faults and the phase of a sawtooth. A single step is no trend, so both later
+         * quarters must have grown.
          */
         boolean isRising(List<Double> series) {
             int quarter = series.size() / 4;
             if (quarter < 2) {
                 return false;
             }
-            List<Double> last = series.subList(3 * quarter, series.size());
-            double second = percentile(series.subList(quarter, 2 * quarter), 50);
-            double third = percentile(series.subList(2 * quarter, 3 * quarter), 50);
-            double fourth = percentile(last, 50);
-            double noise = Math.max(second * share + amount, percentile(last, 75) - percentile(last, 25));
+            double second = Collections.min(series.subList(quarter, 2 * quarter)); double third = Collections.min(series.subList(2 * quarter, 3 * quarter)); double fourth = Collections.min(series.subList(3 * quarter, series.size())); double noise = second * share + amount;
             return fourth - second > noise && Math.min(third - second, fourth - third) > noise / 4;
         }
 
-        private static double percentile(List<Double> values, int percent) {
-            return values.stream().sorted().toList().get(values.size() * percent / 100);
-        }
+        
     }
 
     private record Sample(Duration time, double value) {}

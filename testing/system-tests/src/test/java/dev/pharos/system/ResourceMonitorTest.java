@@ -29,7 +29,7 @@ class ResourceMonitorTest {
             int minutes = period;
             IntToDoubleFunction sawtooth = minute -> 20 + 60.0 * (minute % minutes) / minutes;
             assertThat(Measure.HEAP.isRising(series(sawtooth))).isFalse();
-            assertThat(Measure.HEAP.isRising(series(minute -> sawtooth.applyAsDouble(minute) + 2 * minute)))
+            assertThat(Measure.HEAP.isRising(series(minute -> sawtooth.applyAsDouble(minute) + 0.2 * minute)))
                     .isTrue();
         }
     }
