@@ -1,5 +1,9 @@
 package dev.pharos.system;
 
+import dev.pharos.client.InternalClients;
+import dev.pharos.client.ConnectionFlags;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 import static java.util.stream.Collectors.joining;
 
 import dev.pharos.testkit.await.Await;
@@ -30,7 +34,7 @@ final class Cluster implements AutoCloseable {
     private final List<Member> members = new ArrayList<>();
     private final Map<String, String> environment = new HashMap<>();
 
-    record Member(Node node, String clientUrl, int metricsPort, Path dataDir) {
+    record Member(Node node, String clientUrl, String metricsUrl, Optional<SSLSocketFactory> tls, Path dataDir) {
         /** Returns the value of a metric without labels, or 0 if the member does not respond. */
         double metric(String name) {
             return get("/metrics")
@@ -42,10 +46,11 @@ final class Cluster implements AutoCloseable {
 
         private String get(String path) {
             try {
-                URLConnection connection = URI.create("http://127.0.0.1:" + metricsPort + path)
+                URLConnection connection = URI.create(metricsUrl + path)
                         .toURL()
                         .openConnection();
-                connection.setReadTimeout(HTTP_TIMEOUT_MILLIS);
+                tls.ifPresent(sockets -> ((HttpsURLConnection) connection).setSSLSocketFactory(sockets));
+connection.setReadTimeout(HTTP_TIMEOUT_MILLIS);
                 try (InputStream body = connection.getInputStream()) {
                     return new String(body.readAllBytes(), StandardCharsets.UTF_8);
                 }
@@ -73,11 +78,32 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Starts the members without waiting for them. Their logs are written to the directory. */
-    Cluster(Path directory, Options options) throws IOException, InterruptedException {
-        this.directory = directory;
-        // The first start of a build creates its class archive, which must not count against a timeout.
-        run("pharos --version");
+    private Cluster(Path directory) throws IOException, InterruptedException {
+this.directory = directory;
+environment.put("ETCDCTL_COMMAND_TIMEOUT",  "30s");
+// The first start of a build creates its class archive, which must not count against a timeout.
+run("pharos --version");
+}
+
+/** Starts the members that {@code pharos init} creates, without waiting for them. Tools log in as root. */
+static Cluster init(Path directory, Map<String, String> memberEnvironment) throws IOException, InterruptedException {
+Cluster cluster = new Cluster(directory);
+int port = FreePort.consecutive(6);
+cluster.run("pharos init --out prod m1=127.0.0.1:%d m2=127.0.0.1:%d m3=127.0.0.1:%d".formatted(port, port + 2, port + 4));
+cluster.environment.put("PHAROS_CREDENTIALS", directory.resolve("prod/admin.credentials").toString());
+cluster.environment.put("PHAROS_CACHE_DIR", directory.resolve("cache").toString());
+Optional<SSLSocketFactory> tls = ConnectionFlags.of(Map.of(), cluster.environment).tls().map(options -> InternalClients.toClientTls(options).loadForSockets());
+for (String name : List.of("m1", "m2", "m3")) {
+String url = "https://127.0.0.1:" + (port + 2 * cluster.members.size());
+List<String> command = Node.launcher(Node.CURRENT, "pharos --config-file prod/" + name + "/pharos.yml");
+cluster.members.add(new Member(new Node(name, directory, command, memberEnvironment), url, url, tls, directory.resolve("prod/" + name + "/data")));
+}
+return cluster;
+}
+
+/** Starts the members without waiting for them. Their logs are written to the directory. */
+Cluster(Path directory, Options options) throws IOException, InterruptedException {
+this(directory);
         String host = options.certificate.isPresent() ? "https://127.0.0.1:" : "http://127.0.0.1:";
         List<String> peers =
                 Stream.generate(() -> host + FreePort.next()).limit(3).toList();
@@ -100,11 +126,10 @@ final class Cluster implements AutoCloseable {
                     """.formatted(name, data, clients, peer, initialCluster, metrics);
             List<String> command = Node.launcher(options.tree, line + tls + options.flags);
             members.add(new Member(
-                    new Node(name, directory, command, options.environment.apply(name)), clients, metrics, data));
+                    new Node(name, directory, command, options.environment.apply(name)), clients, "http://127.0.0.1:" + metrics, Optional.empty(), data));
         }
         environment.put(
                 "ETCDCTL_ENDPOINTS", members.stream().map(Member::clientUrl).collect(joining(",")));
-        environment.put("ETCDCTL_COMMAND_TIMEOUT", "30s");
         options.certificate.ifPresent(
                 files -> environment.put("ETCDCTL_CACERT", files.file().toString()));
     }
@@ -118,7 +143,13 @@ final class Cluster implements AutoCloseable {
         return Map.copyOf(environment);
     }
 
-    /** Sets the user of the tools and applications that are started from now on, as {@code NAME:PASSWORD}. */
+    /** Runs {@code pharos apps add}, and returns the variables with which the application connects. */
+Map<String, String> addApplication(String name, String flags) throws IOException, InterruptedException {
+run("pharos apps add %1$s --out %1$s.credentials %2$s".formatted(name, flags));
+return Map.of("PHAROS_CREDENTIALS", directory.resolve(name + ".credentials").toString(), "PHAROS_CACHE_DIR", directory.resolve("cache").toString());
+}
+
+/** Sets the user of the tools and applications that are started from now on, as {@code NAME:PASSWORD}. */
     void logInAs(String user) {
         environment.put("ETCDCTL_USER", user);
     }

@@ -21,13 +21,13 @@ final class Contenders implements AutoCloseable {
 
     private final Path judge = Prerequisites.program("pharos-judge");
     private final Path directory;
-    private final Cluster cluster;
+    private final Map<String, String> environment;
     private final long pauseMillis;
     private final List<Node> nodes = new ArrayList<>();
 
-    Contenders(Path directory, Cluster cluster, Duration pause) {
+    Contenders(Path directory, Map<String, String> environment, Duration pause) {
         this.directory = directory;
-        this.cluster = cluster;
+        this.environment = environment;
         this.pauseMillis = pause.toMillis();
     }
 
@@ -58,7 +58,7 @@ final class Contenders implements AutoCloseable {
 
     private void start(String name, List<String> command) throws IOException {
         Files.createFile(history(name));
-        nodes.add(new Node(name, directory, command, cluster.environment()));
+        nodes.add(new Node(name, directory, command, environment));
     }
 
     private Path history(String name) {

@@ -1,5 +1,7 @@
 package dev.pharos.system;
 
+import dev.pharos.app.Pharos;
+import java.util.concurrent.atomic.AtomicBoolean;
 import com.sun.net.httpserver.HttpServer;
 import dev.pharos.client.Client;
 import dev.pharos.discovery.DiscoveryClient;
@@ -16,7 +18,8 @@ import java.util.concurrent.Executors;
 
 /**
  * An instance of the service {@code orders}, which responds to HTTP requests and processes the queue {@code jobs}. When
- * its standard input is closed, it drains and exits. The arguments are its ID and its port.
+ * its standard input is closed, it drains and exits. After a request for {@code /sick}, it responds with errors. The
+ * arguments are its ID and its port.
  */
 public final class OrdersService {
     private static final int FINISH_CALLS_SECONDS = 2;
@@ -27,30 +30,20 @@ public final class OrdersService {
         int port = Integer.parseInt(args[1]);
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         server.setExecutor(Executors.newFixedThreadPool(2));
-        server.createContext("/", exchange -> {
+        AtomicBoolean isSick = new AtomicBoolean();
+server.createContext("/", exchange -> {
             try (exchange) {
-                exchange.sendResponseHeaders(204, -1);
+                exchange.sendResponseHeaders(isSick.get() ? 500 : 204, -1);
+isSick.compareAndSet(false, exchange.getRequestURI().getPath().startsWith("/sick"));
             }
         });
         server.start();
-        try (Client client = Client.fromEnvironment();
-                Session session = Session.openRecovering(client, Duration.ofSeconds(10));
-                DiscoveryClient discovery = DiscoveryClient.of(client)) {
-            WorkerPool workers = WorkQueue.of(session, "jobs")
-                    .startWorkers(
-                            2,
-                            job -> System.out.println("processed " + job.value().toUtf8()));
-            RegistrationRequest request = RegistrationRequest.of("orders")
-                    .withId(args[0])
-                    .withHost("127.0.0.1")
-                    .withPort("http", port);
-            try (workers;
-                    Registration registration = discovery.register(request)) {
-                registration.awaitRegistered(Duration.ofMinutes(1));
-                System.out.println("registered");
-                System.in.readAllBytes();
-            }
-        }
+        try (Pharos pharos = Pharos.connect("orders")) {
+pharos.shared("work").queue("jobs").startWorkers(2, job -> System.out.println("processed " + job.value().toUtf8()));
+pharos.discovery().register(RegistrationRequest.of("orders").withId(args[0]).withHost("127.0.0.1").withPort("http", port)).awaitRegistered(Duration.ofMinutes(1));
+System.out.println("registered");
+System.in.readAllBytes();
+}
         server.stop(FINISH_CALLS_SECONDS);
         System.exit(0);
     }

@@ -64,9 +64,8 @@ final class Probe implements AutoCloseable {
         Await.until("a call of the probe " + name + " succeeds", () -> successes() > before);
     }
 
-    /** Returns the first failures. */
-    synchronized List<String> failures() {
-        return List.copyOf(failures);
+    /** Returns the first failures since this method was last called. */
+synchronized List<String> takeFailures() { List<String> taken = List.copyOf(failures); failures.clear(); return taken;
     }
 
     /** Returns the 99th percentile of the successful calls since this method was last called, or NaN without any. */

@@ -41,7 +41,8 @@ public final class RecipeClient {
 
     private final Client client = Client.builder().environment(System.getenv()).build();
     private final Session session = Session.openRecovering(client, Duration.ofSeconds(5));
-    private final PrintWriter history;
+    private final String prefix = client.application().map(name -> "apps/" + name + "/").orElse("");
+private final PrintWriter history;
     private final long pauseNanos;
     private volatile boolean isStopping;
 
@@ -76,7 +77,7 @@ public final class RecipeClient {
                 record(
                         counter,
                         "count",
-                        DistributedAtomicLong.of(client, counter).get(),
+                        DistributedAtomicLong.of(client, prefix + counter).get(),
                         call,
                         System.nanoTime());
             }
@@ -109,7 +110,7 @@ public final class RecipeClient {
     private Void holdLock() throws InterruptedException {
         String lock = "locks/" + epoch();
         long call = System.nanoTime();
-        Optional<LockHandle> acquired = DistributedLock.of(session, lock).tryAcquire(Duration.ofSeconds(10));
+        Optional<LockHandle> acquired = DistributedLock.of(session, prefix + lock).tryAcquire(Duration.ofSeconds(10));
         if (acquired.isEmpty()) {
             return null;
         }
@@ -138,14 +139,14 @@ public final class RecipeClient {
     private void readValue(String lock) {
         long call = System.nanoTime();
         long value = client.kv()
-                .get("values/" + lock)
+                .get(prefix + "values/" + lock)
                 .map(stored -> Long.parseLong(stored.value().toUtf8()))
                 .orElse(0L);
         record(lock, "read", value, call, System.nanoTime());
     }
 
     private void writeValue(String lock, LockHandle handle) {
-        Txn txn = Txn.of(Put.of("values/" + lock, Long.toString(handle.fencingToken())));
+        Txn txn = Txn.of(Put.of(prefix + "values/" + lock, Long.toString(handle.fencingToken())));
         long call = System.nanoTime();
         try {
             if (ThreadLocalRandom.current().nextBoolean()) {
@@ -163,7 +164,7 @@ public final class RecipeClient {
         String counter = "counters/" + epoch();
         long call = System.nanoTime();
         try {
-            record(counter, "add", DistributedAtomicLong.of(client, counter).increment(), call, System.nanoTime());
+            record(counter, "add", DistributedAtomicLong.of(client, prefix + counter).increment(), call, System.nanoTime());
         } catch (CallOutcomeUnknownException unknown) {
             record(counter, "maybe-add", 0, call, call);
         }

@@ -68,7 +68,7 @@ class RecipeHistoryTest {
         String value = "x".repeat(10_000);
         resources.push(
                 Probe.start("filler", Duration.ofMillis(50), () -> filler.kv().put("filler", value)));
-        contenders = resources.push(new Contenders(directory, cluster, Duration.ofMillis(20)));
+        contenders = resources.push(new Contenders(directory, cluster.environment(), Duration.ofMillis(20)));
         for (String name : List.of("a", "b", "c")) {
             contenders.start(name);
         }

@@ -1,5 +1,11 @@
 package dev.pharos.system;
 
+import java.util.stream.Stream;
+import dev.pharos.client.model.Endpoint;
+import dev.pharos.client.internal.CredentialsFile;
+import dev.pharos.client.Credentials;
+import dev.pharos.app.PharosOptions;
+import dev.pharos.app.Pharos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
@@ -44,11 +50,13 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs a small production system for {@code -Dpharos.minutes} minutes: three members, an agent, HAProxy with its
  * generator, a continuous backup, and applications that are deployed, acquire locks and process a queue. The test fails
- * if a resource keeps growing, if an acknowledged write is lost, or if a call to the service fails.
+ * if a resource keeps growing, if an acknowledged write is lost, or if a call to the service fails while all its
+ * instances are healthy.
  *
- * <p>All settings are the defaults, except that the members' heap is resident from the start, the quota is small, and
- * less of the history, the WAL and the backup is retained. The sizes on disk then reach their steady state in the first
- * quarter of the run. Only the member m3 is ever restarted, because a restart would hide a leak.
+ * <p>The cluster comes from {@code pharos init} without further flags, and each program has its own credentials from
+ * {@code pharos apps}. The locks produce more history than the members can keep for an hour. Only the retention of the
+ * backup is shortened, so that its size reaches a steady state. Only the member m3 is ever restarted, because a restart
+ * would hide a leak.
  */
 @Tag("nightly")
 @Tag("system")
@@ -62,8 +70,15 @@ class SoakTest {
     private static final Duration FREEZE = Duration.ofSeconds(7);
     private static final String VALUE = "x".repeat(2_000);
 
-    /** A little more than the probes and the applications write. */
-    private static final long BYTES_PER_SECOND = 80_000;
+    private static final int LOCKING_THREADS = 16;
+
+/** With long names, a moderate rate of locks fills the history in the first quarter of the run. */
+private static final String LOCK_NAME = "document/".repeat(25);
+
+private static final Duration SICKNESS = Duration.ofSeconds(20);
+
+/** Without ejection, a sick instance would fail about 60 calls of each caller. */
+private static final int MAX_FAILURES_PER_INCIDENT = 20;
 
     private static final Path PLOT = Node.CURRENT.resolve("target/soak.svg");
 
@@ -77,7 +92,7 @@ class SoakTest {
     private final AtomicLong sequence = new AtomicLong();
     private Cluster cluster;
     private Contenders contenders;
-    private Client throughAgent;
+    private Client throughAgent; private Pharos shop; private Map<String, String> ordersEnvironment; private Credentials shopLogin;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -92,22 +107,24 @@ class SoakTest {
         Prerequisites.program("haproxy");
         System.out.println("running for " + DURATION + " in " + directory + "; the plot is " + PLOT);
         startCluster();
-        Client client = connect(cluster.environment().get("ETCDCTL_ENDPOINTS"));
+        
         startApplications();
         startTools();
-        callService("discovery", DiscoveryHttpClient.wrap(http().build(), resources.push(DiscoveryClient.of(client))));
-        WorkQueue jobs = WorkQueue.of(resources.push(Session.openRecovering(client, Duration.ofSeconds(10))), "jobs");
+        callService("discovery", DiscoveryHttpClient.wrap(http().build(), shop.discovery()));
+        WorkQueue jobs = shop.shared("work").queue("jobs");
+List<Probe> lockers = Stream.generate(() -> resources.push(Probe.start("locks", CALL_PAUSE.dividedBy(5), this::lockOnce))).limit(LOCKING_THREADS).toList();
+probes.addAll(lockers);
         Probe producer = probe("queue", () -> addJob(jobs));
 
         run();
         awaitRecovery();
 
-        producer.close();
+        producer.close(); lockers.forEach(Probe::close);
         serviceCalls.forEach(Probe::close);
         Await.until("the queue is empty", () -> jobs.sizes().unfinished() == 0);
         instances.forEach(this::forgetProcessedJobs);
         System.out.printf(
-                "%d jobs, %d calls to the service%n",
+                "%d locks, %d jobs, %d calls to the service%n", lockers.stream().mapToLong(Probe::successes).sum(),
                 producer.successes(),
                 serviceCalls.stream().mapToLong(Probe::successes).sum());
         assertThat(unprocessedJobs)
@@ -115,10 +132,8 @@ class SoakTest {
                 .isEmpty();
         contenders.finishAndJudge();
         System.out.print(cluster.run("pharos backup verify --from backups"));
-        serviceCalls.forEach(
-                calls -> assertThat(calls.failures()).as("failed calls").isEmpty());
-        assertThat(cluster.leader().metric("etcd_debugging_mvcc_compact_revision"))
-                .isPositive();
+        assertFailedCallsAtMost(0);
+assertThat(cluster.members()).as("a member that has shortened the history").anyMatch(member -> member.node().output().contains("shortening the history"));
         cluster.members().forEach(member -> assertThat(member.node().output()).doesNotContain("NOSPACE"));
         assertThat(monitor.risingTrends()).as("rising trends in %s", PLOT).isEmpty();
     }
@@ -160,34 +175,32 @@ class SoakTest {
     }
 
     private void startCluster() throws IOException, InterruptedException {
-        long quota = BYTES_PER_SECOND * RETENTION.toSeconds() * 2;
-        String flags = "--quota-backend-bytes=%d --auto-compaction-min-retention=%ds --max-wals=1"
-                .formatted(quota, RETENTION.toSeconds());
+        
         // The heap has a fixed size and is measured separately. Pages that it first uses late would look like a leak.
-        Map<String, String> residentHeap = Map.of("PHAROS_JAVA_OPTS", "-XX:+AlwaysPreTouch");
-        Cluster.Options options =
-                new Cluster.Options(Node.CURRENT, directory, flags, Optional.empty(), name -> residentHeap);
-        cluster = resources.push(new Cluster(directory, options));
+        cluster = resources.push(Cluster.init(directory, Map.of("PHAROS_JAVA_OPTS", "-XX:+AlwaysPreTouch")));
         // The first start of a tool creates its class archive, which must not count against a timeout.
         cluster.run("haproxy-template --version");
         cluster.run("pharos version");
         cluster.awaitServing();
-        for (Member member : cluster.members()) {
-            Client client = connect(member.clientUrl());
+        Map<String, String> environment = cluster.addApplication("shop", "--calls orders --shares work --keys data/");
+shop = resources.push(Pharos.connect("shop", Client.builder().environment(environment), PharosOptions.defaults()));
+CredentialsFile file = CredentialsFile.read(Path.of(environment.get(CredentialsFile.VARIABLE)));
+shopLogin = new Credentials.UserPassword(file.value("user").orElseThrow(), file.value("password").orElseThrow());
+for (Member member : cluster.members()) { Client client = shop.client().forEndpoint(Endpoint.parse(member.clientUrl()));
             Probe puts = probe(
                     member.node().name(), () -> client.kv().put("data/" + sequence.incrementAndGet() % 100, VALUE));
             monitor.add(member.node(), Optional.of(member.dataDir()), puts::takeP99Millis);
         }
     }
 
-    private void startApplications() throws IOException {
+    private void startApplications() throws IOException, InterruptedException { ordersEnvironment = cluster.addApplication("orders", "--shares work");
         resources.push(() -> instances.forEach(Node::close));
         int port = startInstance();
         HttpClient http = http().build();
         Probe calls = probe("orders", () -> call(http, "http://127.0.0.1:" + port));
         monitor.add(instances.get(0), Optional.empty(), calls::takeP99Millis);
         startInstance();
-        contenders = resources.push(new Contenders(directory, cluster, CALL_PAUSE.multipliedBy(2)));
+        contenders = resources.push(new Contenders(directory, cluster.addApplication("billing", ""), CALL_PAUSE.multipliedBy(2)));
         for (String name : List.of("locker-a", "locker-b")) {
             contenders.start(name);
         }
@@ -195,10 +208,10 @@ class SoakTest {
         contenders.awaitProgress();
     }
 
-    private void startTools() throws IOException {
+    private void startTools() throws IOException, InterruptedException {
         int agentPort = FreePort.next();
-        throughAgent = connect("127.0.0.1:" + agentPort);
-        startTool("agent", """
+        throughAgent = resources.push(Client.builder().endpoints(List.of("127.0.0.1:" + agentPort)).credentials(shopLogin).build());
+        startTool("agent", "--reads data/", """
                 pharos agent --data-dir=agent --listen-addr=127.0.0.1:%d --follow=data/
                 --dns-addr=127.0.0.1:%d --http-addr=127.0.0.1:%d --advertise-host=127.0.0.1
                 """.formatted(agentPort, FreePort.nextWithUdp(), FreePort.next()));
@@ -207,7 +220,7 @@ class SoakTest {
 
         int proxyPort = FreePort.next();
         startTool(
-                "haproxy-template",
+                "haproxy-template", "",
                 "haproxy-template --home proxy --exec --set http=127.0.0.1:%d --set stats=127.0.0.1:%d"
                         .formatted(proxyPort, FreePort.next()));
         Probe calls = callService(
@@ -217,16 +230,16 @@ class SoakTest {
         monitor.add(tools.get(1), Optional.of(directory.resolve("proxy")), calls::takeP99Millis);
 
         startTool(
-                "backup",
+                "backup", "",
                 "pharos backup --to backups --retention %ds --snapshot-interval %ds"
                         .formatted(RETENTION.toSeconds(), RETENTION.toSeconds() / 2));
         monitor.add(tools.get(2), Optional.of(directory.resolve("backups")), () -> Double.NaN);
         Await.until("the backup has started", () -> Files.exists(directory.resolve("backups")));
     }
 
-    private void startTool(String name, String line) throws IOException {
-        tools.add(resources.push(cluster.start(name, line)));
-    }
+    private void startTool(String preset, String grants, String line) throws IOException, InterruptedException {
+Map<String, String> environment = cluster.addApplication(preset, "--preset " + preset + " " + grants);
+tools.add(resources.push(new Node(preset, directory, Node.launcher(Node.CURRENT, line), environment))); }
 
     private int startInstance() throws IOException {
         String id = "orders-" + sequence.incrementAndGet();
@@ -234,8 +247,7 @@ class SoakTest {
         Node instance = new Node(
                 instances.isEmpty() ? "orders" : id,
                 directory,
-                Node.application(OrdersService.class, id, port),
-                cluster.environment());
+                Node.application(OrdersService.class, id, port), ordersEnvironment);
         instances.add(instance);
         instance.awaitOutput("registered");
         return port;
@@ -254,7 +266,7 @@ class SoakTest {
     private void injectFault(int number) throws IOException, InterruptedException {
         Node restartable = cluster.members().get(2).node();
         System.out.println(Instant.now() + " fault " + number);
-        switch (number % 5) {
+        switch (number % 7) {
             case 0 -> cluster.leader().node().pause(FREEZE);
             case 1 -> {
                 restartable.kill();
@@ -267,9 +279,32 @@ class SoakTest {
                 deploy();
                 restartable.restart();
             }
-            default -> tools.get(number / 5 % tools.size()).pause(FREEZE);
-        }
-    }
+            case 4 -> tools.get(number / 7 % tools.size()).pause(FREEZE);
+default -> loseAdditionalInstance(number % 7 == 5); } }
+
+/** Lets an instance crash, after a time in which it responds either normally or with errors. */
+private void loseAdditionalInstance(boolean isSick) throws IOException, InterruptedException {
+int port = startInstance();
+assertFailedCallsAtMost(0);
+if (isSick) { call(http().build(), "http://127.0.0.1:" + port + "/sick"); }
+Pause.millis(SICKNESS.toMillis());
+Node crashed = instances.remove(2);
+crashed.kill();
+forgetProcessedJobs(crashed);
+Await.until("the instance has expired", () -> shop.discovery().service("orders").snapshot().find(crashed.name()).isEmpty());
+serviceCalls.forEach(Probe::awaitSuccess);
+// A crash fails only the call that is in progress.
+assertFailedCallsAtMost(isSick ? MAX_FAILURES_PER_INCIDENT : 1);
+}
+
+private void assertFailedCallsAtMost(int limit) {
+serviceCalls.forEach(calls -> assertThat(calls.takeFailures()).as("failed calls").hasSizeLessThanOrEqualTo(limit));
+}
+
+private Void lockOnce() throws InterruptedException {
+shop.lock(LOCK_NAME + sequence.incrementAndGet()).acquire(STEP).close();
+return null;
+}
 
     private Void addJob(WorkQueue jobs) {
         String job = Long.toString(sequence.incrementAndGet());
@@ -317,7 +352,5 @@ class SoakTest {
         return probe;
     }
 
-    private Client connect(String endpoints) {
-        return resources.push(Client.connect(endpoints.split(",", -1)));
-    }
+    
 }

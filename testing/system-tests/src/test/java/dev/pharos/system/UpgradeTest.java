@@ -33,7 +33,7 @@ class UpgradeTest {
     void clients_of_both_versions_exclude_each_other_during_an_upgrade_and_a_rollback() throws Exception {
         Prerequisites.require(Files.isDirectory(previous.resolve("target/distribution")), "-Dpharos.previous");
         try (Cluster cluster = new Cluster(directory, Cluster.Options.plain(previous, directory, ""));
-                Contenders contenders = new Contenders(directory, cluster, Duration.ofMillis(10))) {
+                Contenders contenders = new Contenders(directory, cluster.environment(), Duration.ofMillis(10))) {
             cluster.awaitServing();
             for (String name : List.of("a", "b")) {
                 contenders.startFrom(previous, "old-" + name);
