@@ -1,9 +1,8 @@
 package dev.pharos.samples;
 
-import dev.pharos.client.Client;
+import dev.pharos.app.Pharos;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
-import dev.pharos.recipes.lock.DistributedLock;
 import dev.pharos.recipes.lock.LockHandle;
 import java.time.Duration;
 
@@ -12,17 +11,18 @@ public final class LockSample {
     private LockSample() {}
 
     public static void main(String... endpoints) throws InterruptedException {
-        SampleCluster.run(endpoints, LockSample::run);
+        SampleCluster.runApplication(endpoints, LockSample::run);
     }
 
-    static void run(String... endpoints) throws InterruptedException {
-        try (Client client = Client.connect(endpoints)) {
-            DistributedLock lock = DistributedLock.of(client, "locks/report");
-            try (LockHandle handle = lock.acquire(Duration.ofSeconds(30))) {
-                handle.commit(Txn.of(Put.of("reports/today", "all is well")));
-            }
-            System.out.println(
-                    client.kv().get("reports/today").orElseThrow().value().toUtf8());
+    static void run(Pharos pharos) throws InterruptedException {
+        try (LockHandle handle = pharos.lock("report").acquire(Duration.ofSeconds(30))) {
+            handle.commit(Txn.of(Put.of(pharos.key("reports/today"), "all is well")));
         }
+        System.out.println(pharos.client()
+                .kv()
+                .get(pharos.key("reports/today"))
+                .orElseThrow()
+                .value()
+                .toUtf8());
     }
 }

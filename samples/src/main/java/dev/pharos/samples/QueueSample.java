@@ -1,12 +1,11 @@
 package dev.pharos.samples;
 
-import dev.pharos.client.Client;
+import dev.pharos.app.Pharos;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.recipes.queue.ClaimedItem;
 import dev.pharos.recipes.queue.QueueItem;
 import dev.pharos.recipes.queue.WorkQueue;
-import dev.pharos.recipes.session.Session;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,13 +14,11 @@ public final class QueueSample {
     private QueueSample() {}
 
     public static void main(String... endpoints) throws InterruptedException {
-        SampleCluster.run(endpoints, QueueSample::run);
+        SampleCluster.runApplication(endpoints, QueueSample::run);
     }
 
-    static void run(String... endpoints) throws InterruptedException {
-        try (Client client = Client.connect(endpoints);
-                Session session = Session.openRecovering(client, Duration.ofSeconds(10));
-                WorkQueue orders = WorkQueue.of(session, "orders")) {
+    static void run(Pharos pharos) throws InterruptedException {
+        try (WorkQueue orders = pharos.queue("orders")) {
             orders.add("tea");
             orders.add(QueueItem.of("coffee").withPriority(1));
 
@@ -29,7 +26,7 @@ public final class QueueSample {
             while (next.isPresent()) {
                 try (ClaimedItem item = next.get()) {
                     String order = item.value().toUtf8();
-                    item.ack(Txn.of(Put.of("booked/" + order, "attempt " + item.attempts())));
+                    item.ack(Txn.of(Put.of(pharos.key("booked/" + order), "attempt " + item.attempts())));
                     System.out.println("booked " + order);
                 }
                 next = orders.poll(Duration.ofSeconds(1));

@@ -1,6 +1,6 @@
 package dev.pharos.samples;
 
-import dev.pharos.client.Client;
+import dev.pharos.app.Pharos;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.topic.StartPosition;
 import dev.pharos.recipes.topic.Topic;
@@ -11,21 +11,19 @@ public final class TopicSample {
     private TopicSample() {}
 
     public static void main(String... endpoints) throws InterruptedException {
-        SampleCluster.run(endpoints, TopicSample::run);
+        SampleCluster.runApplication(endpoints, TopicSample::run);
     }
 
-    static void run(String... endpoints) throws InterruptedException {
-        try (Client client = Client.connect(endpoints)) {
-            Topic news = Topic.of(client, "topics/news");
-            news.publish("the ship has left");
-            CountDownLatch received = new CountDownLatch(2);
-            try (Subscription subscription = news.subscribe(StartPosition.EARLIEST, message -> {
-                System.out.println(message.value().toUtf8());
-                received.countDown();
-            })) {
-                news.publish("the ship has arrived");
-                received.await();
-            }
+    static void run(Pharos pharos) throws InterruptedException {
+        Topic news = pharos.topic("news");
+        news.publish("the ship has left");
+        CountDownLatch received = new CountDownLatch(2);
+        try (Subscription subscription = news.subscribe(StartPosition.EARLIEST, message -> {
+            System.out.println(message.value().toUtf8());
+            received.countDown();
+        })) {
+            news.publish("the ship has arrived");
+            received.await();
         }
     }
 }

@@ -47,10 +47,9 @@ final class ReadmeTest {
     void the_program_of_the_quick_start_runs(@TempDir Path folder) throws IOException, InterruptedException {
         Path source = Files.writeString(folder.resolve("Orders.java"), program());
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"))) {
-            List<String> command = TestJvm.command(source.toString());
-            command.add(cluster.clientUrl());
-            Process run =
-                    new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
+            ProcessBuilder builder = new ProcessBuilder(TestJvm.command(source.toString()));
+            builder.environment().put("ETCDCTL_ENDPOINTS", cluster.clientUrl());
+            Process run = builder.redirectError(Redirect.INHERIT).start();
             assertThat(new String(run.getInputStream().readAllBytes(), UTF_8)).isEqualTo("two orders are open\n");
             assertThat(run.waitFor()).isZero();
         }
