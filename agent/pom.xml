@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.pharos</groupId>
     <artifactId>pharos-parent</artifactId>
-    <version>1.0.0-RC1</version>
+    <version>1.0.0-RC2</version>
   </parent>
 
   <artifactId>pharos-agent</artifactId>

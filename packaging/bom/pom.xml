@@ -7,7 +7,7 @@
   <!-- No parent: projects that import this BOM must not inherit the library versions of our own build. -->
   <groupId>dev.pharos</groupId>
   <artifactId>pharos-bom</artifactId>
-  <version>1.0.0-RC1</version>
+  <version>1.0.0-RC2</version>
   <packaging>pom</packaging>
 
   <name>Pharos BOM</name>

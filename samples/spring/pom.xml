@@ -40,7 +40,7 @@
       <dependency>
         <groupId>dev.pharos</groupId>
         <artifactId>pharos-bom</artifactId>
-        <version>1.0.0-RC1</version>
+        <version>1.0.0-RC2</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

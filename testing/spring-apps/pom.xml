@@ -20,7 +20,7 @@
   <properties>
     <spring-boot.version>4.0.10</spring-boot.version>
     <spring-cloud.version>2025.1.5</spring-cloud.version>
-    <pharos.version>1.0.0-RC1</pharos.version>
+    <pharos.version>1.0.0-RC2</pharos.version>
     <sources>${project.basedir}/../src/main</sources>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @Tag("nightly")
 final class DocumentedProjectsTest {
-    private static final String VERSION = "1.0.0-RC1";
+    private static final String VERSION = "1.0.0-RC2";
 
     private static final String QUICK_JVM = "-DargLine=-XX:TieredStopAtLevel=1";
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
