@@ -39,7 +39,7 @@ public final class SyncStatus {
     private Optional<Long> pinned = Optional.empty();
 
     public SyncStatus() {
-        metrics.add("preserved_instances", "Lost instances that are kept in the configuration.", () -> preserved);
+        metrics.add("preserved_instances", "Lost instances that are preserved in the configuration.", () -> preserved);
     }
 
     /** The counted events. */
