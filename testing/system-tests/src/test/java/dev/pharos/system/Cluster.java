@@ -1,11 +1,9 @@
 package dev.pharos.system;
 
-import dev.pharos.client.InternalClients;
-import dev.pharos.client.ConnectionFlags;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
 import static java.util.stream.Collectors.joining;
 
+import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.InternalClients;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.await.Pause;
 import dev.pharos.testkit.port.FreePort;
@@ -24,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 
 /** Three members that were started with {@code bin/pharos}. */
 final class Cluster implements AutoCloseable {
@@ -46,11 +46,9 @@ final class Cluster implements AutoCloseable {
 
         private String get(String path) {
             try {
-                URLConnection connection = URI.create(metricsUrl + path)
-                        .toURL()
-                        .openConnection();
+                URLConnection connection = URI.create(metricsUrl + path).toURL().openConnection();
                 tls.ifPresent(sockets -> ((HttpsURLConnection) connection).setSSLSocketFactory(sockets));
-connection.setReadTimeout(HTTP_TIMEOUT_MILLIS);
+                connection.setReadTimeout(HTTP_TIMEOUT_MILLIS);
                 try (InputStream body = connection.getInputStream()) {
                     return new String(body.readAllBytes(), StandardCharsets.UTF_8);
                 }
@@ -79,31 +77,42 @@ connection.setReadTimeout(HTTP_TIMEOUT_MILLIS);
     }
 
     private Cluster(Path directory) throws IOException, InterruptedException {
-this.directory = directory;
-environment.put("ETCDCTL_COMMAND_TIMEOUT",  "30s");
-// The first start of a build creates its class archive, which must not count against a timeout.
-run("pharos --version");
-}
+        this.directory = directory;
+        environment.put("ETCDCTL_COMMAND_TIMEOUT", "30s");
+        // The first start of a build creates its class archive, which must not count against a timeout.
+        run("pharos --version");
+    }
 
-/** Starts the members that {@code pharos init} creates, without waiting for them. Tools log in as root. */
-static Cluster init(Path directory, Map<String, String> memberEnvironment) throws IOException, InterruptedException {
-Cluster cluster = new Cluster(directory);
-int port = FreePort.consecutive(6);
-cluster.run("pharos init --out prod m1=127.0.0.1:%d m2=127.0.0.1:%d m3=127.0.0.1:%d".formatted(port, port + 2, port + 4));
-cluster.environment.put("PHAROS_CREDENTIALS", directory.resolve("prod/admin.credentials").toString());
-cluster.environment.put("PHAROS_CACHE_DIR", directory.resolve("cache").toString());
-Optional<SSLSocketFactory> tls = ConnectionFlags.of(Map.of(), cluster.environment).tls().map(options -> InternalClients.toClientTls(options).loadForSockets());
-for (String name : List.of("m1", "m2", "m3")) {
-String url = "https://127.0.0.1:" + (port + 2 * cluster.members.size());
-List<String> command = Node.launcher(Node.CURRENT, "pharos --config-file prod/" + name + "/pharos.yml");
-cluster.members.add(new Member(new Node(name, directory, command, memberEnvironment), url, url, tls, directory.resolve("prod/" + name + "/data")));
-}
-return cluster;
-}
+    /** Starts the members that {@code pharos init} creates, without waiting for them. Tools log in as root. */
+    static Cluster init(Path directory, Map<String, String> memberEnvironment)
+            throws IOException, InterruptedException {
+        Cluster cluster = new Cluster(directory);
+        int port = FreePort.consecutive(6);
+        cluster.run("pharos init --out prod m1=127.0.0.1:%d m2=127.0.0.1:%d m3=127.0.0.1:%d"
+                .formatted(port, port + 2, port + 4));
+        cluster.environment.put(
+                "PHAROS_CREDENTIALS",
+                directory.resolve("prod/admin.credentials").toString());
+        cluster.environment.put("PHAROS_CACHE_DIR", directory.resolve("cache").toString());
+        Optional<SSLSocketFactory> tls = ConnectionFlags.of(Map.of(), cluster.environment)
+                .tls()
+                .map(options -> InternalClients.toClientTls(options).loadForSockets());
+        for (String name : List.of("m1", "m2", "m3")) {
+            String url = "https://127.0.0.1:" + (port + 2 * cluster.members.size());
+            List<String> command = Node.launcher(Node.CURRENT, "pharos --config-file prod/" + name + "/pharos.yml");
+            cluster.members.add(new Member(
+                    new Node(name, directory, command, memberEnvironment),
+                    url,
+                    url,
+                    tls,
+                    directory.resolve("prod/" + name + "/data")));
+        }
+        return cluster;
+    }
 
-/** Starts the members without waiting for them. Their logs are written to the directory. */
-Cluster(Path directory, Options options) throws IOException, InterruptedException {
-this(directory);
+    /** Starts the members without waiting for them. Their logs are written to the directory. */
+    Cluster(Path directory, Options options) throws IOException, InterruptedException {
+        this(directory);
         String host = options.certificate.isPresent() ? "https://127.0.0.1:" : "http://127.0.0.1:";
         List<String> peers =
                 Stream.generate(() -> host + FreePort.next()).limit(3).toList();
@@ -126,7 +135,11 @@ this(directory);
                     """.formatted(name, data, clients, peer, initialCluster, metrics);
             List<String> command = Node.launcher(options.tree, line + tls + options.flags);
             members.add(new Member(
-                    new Node(name, directory, command, options.environment.apply(name)), clients, "http://127.0.0.1:" + metrics, Optional.empty(), data));
+                    new Node(name, directory, command, options.environment.apply(name)),
+                    clients,
+                    "http://127.0.0.1:" + metrics,
+                    Optional.empty(),
+                    data));
         }
         environment.put(
                 "ETCDCTL_ENDPOINTS", members.stream().map(Member::clientUrl).collect(joining(",")));
@@ -144,12 +157,16 @@ this(directory);
     }
 
     /** Runs {@code pharos apps add}, and returns the variables with which the application connects. */
-Map<String, String> addApplication(String name, String flags) throws IOException, InterruptedException {
-run("pharos apps add %1$s --out %1$s.credentials %2$s".formatted(name, flags));
-return Map.of("PHAROS_CREDENTIALS", directory.resolve(name + ".credentials").toString(), "PHAROS_CACHE_DIR", directory.resolve("cache").toString());
-}
+    Map<String, String> addApplication(String name, String flags) throws IOException, InterruptedException {
+        run("pharos apps add %1$s --out %1$s.credentials %2$s".formatted(name, flags));
+        return Map.of(
+                "PHAROS_CREDENTIALS",
+                directory.resolve(name + ".credentials").toString(),
+                "PHAROS_CACHE_DIR",
+                directory.resolve("cache").toString());
+    }
 
-/** Sets the user of the tools and applications that are started from now on, as {@code NAME:PASSWORD}. */
+    /** Sets the user of the tools and applications that are started from now on, as {@code NAME:PASSWORD}. */
     void logInAs(String user) {
         environment.put("ETCDCTL_USER", user);
     }

@@ -1,20 +1,14 @@
 package dev.pharos.system;
 
-import dev.pharos.app.Pharos;
-import java.util.concurrent.atomic.AtomicBoolean;
 import com.sun.net.httpserver.HttpServer;
-import dev.pharos.client.Client;
-import dev.pharos.discovery.DiscoveryClient;
-import dev.pharos.discovery.registration.Registration;
+import dev.pharos.app.Pharos;
 import dev.pharos.discovery.registration.RegistrationRequest;
-import dev.pharos.recipes.queue.WorkQueue;
-import dev.pharos.recipes.queue.WorkerPool;
-import dev.pharos.recipes.session.Session;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * An instance of the service {@code orders}, which responds to HTTP requests and processes the queue {@code jobs}. When
@@ -31,19 +25,28 @@ public final class OrdersService {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         server.setExecutor(Executors.newFixedThreadPool(2));
         AtomicBoolean isSick = new AtomicBoolean();
-server.createContext("/", exchange -> {
+        server.createContext("/", exchange -> {
             try (exchange) {
                 exchange.sendResponseHeaders(isSick.get() ? 500 : 204, -1);
-isSick.compareAndSet(false, exchange.getRequestURI().getPath().startsWith("/sick"));
+                isSick.compareAndSet(false, exchange.getRequestURI().getPath().startsWith("/sick"));
             }
         });
         server.start();
         try (Pharos pharos = Pharos.connect("orders")) {
-pharos.shared("work").queue("jobs").startWorkers(2, job -> System.out.println("processed " + job.value().toUtf8()));
-pharos.discovery().register(RegistrationRequest.of("orders").withId(args[0]).withHost("127.0.0.1").withPort("http", port)).awaitRegistered(Duration.ofMinutes(1));
-System.out.println("registered");
-System.in.readAllBytes();
-}
+            pharos.shared("work")
+                    .queue("jobs")
+                    .startWorkers(
+                            2,
+                            job -> System.out.println("processed " + job.value().toUtf8()));
+            pharos.discovery()
+                    .register(RegistrationRequest.of("orders")
+                            .withId(args[0])
+                            .withHost("127.0.0.1")
+                            .withPort("http", port))
+                    .awaitRegistered(Duration.ofMinutes(1));
+            System.out.println("registered");
+            System.in.readAllBytes();
+        }
         server.stop(FINISH_CALLS_SECONDS);
         System.exit(0);
     }

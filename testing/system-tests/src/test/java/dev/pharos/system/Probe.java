@@ -65,7 +65,10 @@ final class Probe implements AutoCloseable {
     }
 
     /** Returns the first failures since this method was last called. */
-synchronized List<String> takeFailures() { List<String> taken = List.copyOf(failures); failures.clear(); return taken;
+    synchronized List<String> takeFailures() {
+        List<String> taken = List.copyOf(failures);
+        failures.clear();
+        return taken;
     }
 
     /** Returns the 99th percentile of the successful calls since this method was last called, or NaN without any. */

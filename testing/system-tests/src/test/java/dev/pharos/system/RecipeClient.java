@@ -41,8 +41,9 @@ public final class RecipeClient {
 
     private final Client client = Client.builder().environment(System.getenv()).build();
     private final Session session = Session.openRecovering(client, Duration.ofSeconds(5));
-    private final String prefix = client.application().map(name -> "apps/" + name + "/").orElse("");
-private final PrintWriter history;
+    private final String prefix =
+            client.application().map(name -> "apps/" + name + "/").orElse("");
+    private final PrintWriter history;
     private final long pauseNanos;
     private volatile boolean isStopping;
 
@@ -110,7 +111,8 @@ private final PrintWriter history;
     private Void holdLock() throws InterruptedException {
         String lock = "locks/" + epoch();
         long call = System.nanoTime();
-        Optional<LockHandle> acquired = DistributedLock.of(session, prefix + lock).tryAcquire(Duration.ofSeconds(10));
+        Optional<LockHandle> acquired =
+                DistributedLock.of(session, prefix + lock).tryAcquire(Duration.ofSeconds(10));
         if (acquired.isEmpty()) {
             return null;
         }
@@ -164,7 +166,12 @@ private final PrintWriter history;
         String counter = "counters/" + epoch();
         long call = System.nanoTime();
         try {
-            record(counter, "add", DistributedAtomicLong.of(client, prefix + counter).increment(), call, System.nanoTime());
+            record(
+                    counter,
+                    "add",
+                    DistributedAtomicLong.of(client, prefix + counter).increment(),
+                    call,
+                    System.nanoTime());
         } catch (CallOutcomeUnknownException unknown) {
             record(counter, "maybe-add", 0, call, call);
         }

@@ -1,6 +1,5 @@
 package dev.pharos.system;
 
-import java.util.Collections;
 import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -62,11 +62,12 @@ final class ResourceMonitor {
             if (quarter < 2) {
                 return false;
             }
-            double second = Collections.min(series.subList(quarter, 2 * quarter)); double third = Collections.min(series.subList(2 * quarter, 3 * quarter)); double fourth = Collections.min(series.subList(3 * quarter, series.size())); double noise = second * share + amount;
+            double second = Collections.min(series.subList(quarter, 2 * quarter));
+            double third = Collections.min(series.subList(2 * quarter, 3 * quarter));
+            double fourth = Collections.min(series.subList(3 * quarter, series.size()));
+            double noise = second * share + amount;
             return fourth - second > noise && Math.min(third - second, fourth - third) > noise / 4;
         }
-
-        
     }
 
     private record Sample(Duration time, double value) {}

@@ -1,19 +1,16 @@
 package dev.pharos.system;
 
-import java.util.stream.Stream;
-import dev.pharos.client.model.Endpoint;
-import dev.pharos.client.internal.CredentialsFile;
-import dev.pharos.client.Credentials;
-import dev.pharos.app.PharosOptions;
-import dev.pharos.app.Pharos;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.app.Pharos;
+import dev.pharos.app.PharosOptions;
 import dev.pharos.client.Client;
+import dev.pharos.client.Credentials;
+import dev.pharos.client.internal.CredentialsFile;
 import dev.pharos.client.kv.Get;
-import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.client.model.Endpoint;
 import dev.pharos.discovery.http.DiscoveryHttpClient;
 import dev.pharos.recipes.queue.WorkQueue;
-import dev.pharos.recipes.session.Session;
 import dev.pharos.system.Cluster.Member;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.await.Pause;
@@ -41,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,13 +70,13 @@ class SoakTest {
 
     private static final int LOCKING_THREADS = 16;
 
-/** With long names, a moderate rate of locks fills the history in the first quarter of the run. */
-private static final String LOCK_NAME = "document/".repeat(25);
+    /** With long names, a moderate rate of locks fills the history in the first quarter of the run. */
+    private static final String LOCK_NAME = "document/".repeat(25);
 
-private static final Duration SICKNESS = Duration.ofSeconds(20);
+    private static final Duration SICKNESS = Duration.ofSeconds(20);
 
-/** Without ejection, a sick instance would fail about 60 calls of each caller. */
-private static final int MAX_FAILURES_PER_INCIDENT = 20;
+    /** Without ejection, a sick instance would fail about 60 calls of each caller. */
+    private static final int MAX_FAILURES_PER_INCIDENT = 20;
 
     private static final Path PLOT = Node.CURRENT.resolve("target/soak.svg");
 
@@ -92,7 +90,10 @@ private static final int MAX_FAILURES_PER_INCIDENT = 20;
     private final AtomicLong sequence = new AtomicLong();
     private Cluster cluster;
     private Contenders contenders;
-    private Client throughAgent; private Pharos shop; private Map<String, String> ordersEnvironment; private Credentials shopLogin;
+    private Client throughAgent;
+    private Pharos shop;
+    private Map<String, String> ordersEnvironment;
+    private Credentials shopLogin;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -107,24 +108,29 @@ private static final int MAX_FAILURES_PER_INCIDENT = 20;
         Prerequisites.program("haproxy");
         System.out.println("running for " + DURATION + " in " + directory + "; the plot is " + PLOT);
         startCluster();
-        
+
         startApplications();
         startTools();
         callService("discovery", DiscoveryHttpClient.wrap(http().build(), shop.discovery()));
         WorkQueue jobs = shop.shared("work").queue("jobs");
-List<Probe> lockers = Stream.generate(() -> resources.push(Probe.start("locks", CALL_PAUSE.dividedBy(5), this::lockOnce))).limit(LOCKING_THREADS).toList();
-probes.addAll(lockers);
+        List<Probe> lockers = Stream.generate(
+                        () -> resources.push(Probe.start("locks", CALL_PAUSE.dividedBy(5), this::lockOnce)))
+                .limit(LOCKING_THREADS)
+                .toList();
+        probes.addAll(lockers);
         Probe producer = probe("queue", () -> addJob(jobs));
 
         run();
         awaitRecovery();
 
-        producer.close(); lockers.forEach(Probe::close);
+        producer.close();
+        lockers.forEach(Probe::close);
         serviceCalls.forEach(Probe::close);
         Await.until("the queue is empty", () -> jobs.sizes().unfinished() == 0);
         instances.forEach(this::forgetProcessedJobs);
         System.out.printf(
-                "%d locks, %d jobs, %d calls to the service%n", lockers.stream().mapToLong(Probe::successes).sum(),
+                "%d locks, %d jobs, %d calls to the service%n",
+                lockers.stream().mapToLong(Probe::successes).sum(),
                 producer.successes(),
                 serviceCalls.stream().mapToLong(Probe::successes).sum());
         assertThat(unprocessedJobs)
@@ -133,7 +139,9 @@ probes.addAll(lockers);
         contenders.finishAndJudge();
         System.out.print(cluster.run("pharos backup verify --from backups"));
         assertFailedCallsAtMost(0);
-assertThat(cluster.members()).as("a member that has shortened the history").anyMatch(member -> member.node().output().contains("shortening the history"));
+        assertThat(cluster.members())
+                .as("a member that has shortened the history")
+                .anyMatch(member -> member.node().output().contains("shortening the history"));
         cluster.members().forEach(member -> assertThat(member.node().output()).doesNotContain("NOSPACE"));
         assertThat(monitor.risingTrends()).as("rising trends in %s", PLOT).isEmpty();
     }
@@ -175,7 +183,7 @@ assertThat(cluster.members()).as("a member that has shortened the history").anyM
     }
 
     private void startCluster() throws IOException, InterruptedException {
-        
+
         // The heap has a fixed size and is measured separately. Pages that it first uses late would look like a leak.
         cluster = resources.push(Cluster.init(directory, Map.of("PHAROS_JAVA_OPTS", "-XX:+AlwaysPreTouch")));
         // The first start of a tool creates its class archive, which must not count against a timeout.
@@ -183,24 +191,29 @@ assertThat(cluster.members()).as("a member that has shortened the history").anyM
         cluster.run("pharos version");
         cluster.awaitServing();
         Map<String, String> environment = cluster.addApplication("shop", "--calls orders --shares work --keys data/");
-shop = resources.push(Pharos.connect("shop", Client.builder().environment(environment), PharosOptions.defaults()));
-CredentialsFile file = CredentialsFile.read(Path.of(environment.get(CredentialsFile.VARIABLE)));
-shopLogin = new Credentials.UserPassword(file.value("user").orElseThrow(), file.value("password").orElseThrow());
-for (Member member : cluster.members()) { Client client = shop.client().forEndpoint(Endpoint.parse(member.clientUrl()));
+        shop = resources.push(
+                Pharos.connect("shop", Client.builder().environment(environment), PharosOptions.defaults()));
+        CredentialsFile file = CredentialsFile.read(Path.of(environment.get(CredentialsFile.VARIABLE)));
+        shopLogin = new Credentials.UserPassword(
+                file.value("user").orElseThrow(), file.value("password").orElseThrow());
+        for (Member member : cluster.members()) {
+            Client client = shop.client().forEndpoint(Endpoint.parse(member.clientUrl()));
             Probe puts = probe(
                     member.node().name(), () -> client.kv().put("data/" + sequence.incrementAndGet() % 100, VALUE));
             monitor.add(member.node(), Optional.of(member.dataDir()), puts::takeP99Millis);
         }
     }
 
-    private void startApplications() throws IOException, InterruptedException { ordersEnvironment = cluster.addApplication("orders", "--shares work");
+    private void startApplications() throws IOException, InterruptedException {
+        ordersEnvironment = cluster.addApplication("orders", "--shares work");
         resources.push(() -> instances.forEach(Node::close));
         int port = startInstance();
         HttpClient http = http().build();
         Probe calls = probe("orders", () -> call(http, "http://127.0.0.1:" + port));
         monitor.add(instances.get(0), Optional.empty(), calls::takeP99Millis);
         startInstance();
-        contenders = resources.push(new Contenders(directory, cluster.addApplication("billing", ""), CALL_PAUSE.multipliedBy(2)));
+        contenders = resources.push(
+                new Contenders(directory, cluster.addApplication("billing", ""), CALL_PAUSE.multipliedBy(2)));
         for (String name : List.of("locker-a", "locker-b")) {
             contenders.start(name);
         }
@@ -210,7 +223,10 @@ for (Member member : cluster.members()) { Client client = shop.client().forEndpo
 
     private void startTools() throws IOException, InterruptedException {
         int agentPort = FreePort.next();
-        throughAgent = resources.push(Client.builder().endpoints(List.of("127.0.0.1:" + agentPort)).credentials(shopLogin).build());
+        throughAgent = resources.push(Client.builder()
+                .endpoints(List.of("127.0.0.1:" + agentPort))
+                .credentials(shopLogin)
+                .build());
         startTool("agent", "--reads data/", """
                 pharos agent --data-dir=agent --listen-addr=127.0.0.1:%d --follow=data/
                 --dns-addr=127.0.0.1:%d --http-addr=127.0.0.1:%d --advertise-host=127.0.0.1
@@ -220,7 +236,8 @@ for (Member member : cluster.members()) { Client client = shop.client().forEndpo
 
         int proxyPort = FreePort.next();
         startTool(
-                "haproxy-template", "",
+                "haproxy-template",
+                "",
                 "haproxy-template --home proxy --exec --set http=127.0.0.1:%d --set stats=127.0.0.1:%d"
                         .formatted(proxyPort, FreePort.next()));
         Probe calls = callService(
@@ -230,7 +247,8 @@ for (Member member : cluster.members()) { Client client = shop.client().forEndpo
         monitor.add(tools.get(1), Optional.of(directory.resolve("proxy")), calls::takeP99Millis);
 
         startTool(
-                "backup", "",
+                "backup",
+                "",
                 "pharos backup --to backups --retention %ds --snapshot-interval %ds"
                         .formatted(RETENTION.toSeconds(), RETENTION.toSeconds() / 2));
         monitor.add(tools.get(2), Optional.of(directory.resolve("backups")), () -> Double.NaN);
@@ -238,8 +256,9 @@ for (Member member : cluster.members()) { Client client = shop.client().forEndpo
     }
 
     private void startTool(String preset, String grants, String line) throws IOException, InterruptedException {
-Map<String, String> environment = cluster.addApplication(preset, "--preset " + preset + " " + grants);
-tools.add(resources.push(new Node(preset, directory, Node.launcher(Node.CURRENT, line), environment))); }
+        Map<String, String> environment = cluster.addApplication(preset, "--preset " + preset + " " + grants);
+        tools.add(resources.push(new Node(preset, directory, Node.launcher(Node.CURRENT, line), environment)));
+    }
 
     private int startInstance() throws IOException {
         String id = "orders-" + sequence.incrementAndGet();
@@ -247,7 +266,8 @@ tools.add(resources.push(new Node(preset, directory, Node.launcher(Node.CURRENT,
         Node instance = new Node(
                 instances.isEmpty() ? "orders" : id,
                 directory,
-                Node.application(OrdersService.class, id, port), ordersEnvironment);
+                Node.application(OrdersService.class, id, port),
+                ordersEnvironment);
         instances.add(instance);
         instance.awaitOutput("registered");
         return port;
@@ -280,31 +300,42 @@ tools.add(resources.push(new Node(preset, directory, Node.launcher(Node.CURRENT,
                 restartable.restart();
             }
             case 4 -> tools.get(number / 7 % tools.size()).pause(FREEZE);
-default -> loseAdditionalInstance(number % 7 == 5); } }
+            default -> loseAdditionalInstance(number % 7 == 5);
+        }
+    }
 
-/** Lets an instance crash, after a time in which it responds either normally or with errors. */
-private void loseAdditionalInstance(boolean isSick) throws IOException, InterruptedException {
-int port = startInstance();
-assertFailedCallsAtMost(0);
-if (isSick) { call(http().build(), "http://127.0.0.1:" + port + "/sick"); }
-Pause.millis(SICKNESS.toMillis());
-Node crashed = instances.remove(2);
-crashed.kill();
-forgetProcessedJobs(crashed);
-Await.until("the instance has expired", () -> shop.discovery().service("orders").snapshot().find(crashed.name()).isEmpty());
-serviceCalls.forEach(Probe::awaitSuccess);
-// A crash fails only the call that is in progress.
-assertFailedCallsAtMost(isSick ? MAX_FAILURES_PER_INCIDENT : 1);
-}
+    /** Lets an instance crash, after a time in which it responds either normally or with errors. */
+    private void loseAdditionalInstance(boolean isSick) throws IOException, InterruptedException {
+        int port = startInstance();
+        assertFailedCallsAtMost(0);
+        if (isSick) {
+            call(http().build(), "http://127.0.0.1:" + port + "/sick");
+        }
+        Pause.millis(SICKNESS.toMillis());
+        Node crashed = instances.remove(2);
+        crashed.kill();
+        forgetProcessedJobs(crashed);
+        Await.until(
+                "the instance has expired",
+                () -> shop.discovery()
+                        .service("orders")
+                        .snapshot()
+                        .find(crashed.name())
+                        .isEmpty());
+        serviceCalls.forEach(Probe::awaitSuccess);
+        // A crash fails only the call that is in progress.
+        assertFailedCallsAtMost(isSick ? MAX_FAILURES_PER_INCIDENT : 1);
+    }
 
-private void assertFailedCallsAtMost(int limit) {
-serviceCalls.forEach(calls -> assertThat(calls.takeFailures()).as("failed calls").hasSizeLessThanOrEqualTo(limit));
-}
+    private void assertFailedCallsAtMost(int limit) {
+        serviceCalls.forEach(
+                calls -> assertThat(calls.takeFailures()).as("failed calls").hasSizeLessThanOrEqualTo(limit));
+    }
 
-private Void lockOnce() throws InterruptedException {
-shop.lock(LOCK_NAME + sequence.incrementAndGet()).acquire(STEP).close();
-return null;
-}
+    private Void lockOnce() throws InterruptedException {
+        shop.lock(LOCK_NAME + sequence.incrementAndGet()).acquire(STEP).close();
+        return null;
+    }
 
     private Void addJob(WorkQueue jobs) {
         String job = Long.toString(sequence.incrementAndGet());
@@ -351,6 +382,4 @@ return null;
         probes.add(probe);
         return probe;
     }
-
-    
 }
