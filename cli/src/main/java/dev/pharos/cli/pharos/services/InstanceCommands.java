@@ -74,10 +74,13 @@ final class InstanceCommands {
             String service = positional.get(0);
             String id = positional.get(1);
             context.requireNames(service, id);
-            Optional<InstanceRecord> before = command.arguments().isTrue("ahead")
-                            || context.preservedIds(service).contains(id)
-                    ? find(context, service, id)
-                    : Optional.of(context.instance(service, id));
+            boolean needsRecord = !command.arguments().isTrue("ahead");
+            Optional<InstanceRecord> before = find(context, service, id);
+            if (before.isEmpty()
+                    && needsRecord
+                    && !context.preservedIds(service).contains(id)) {
+                before = Optional.of(context.instance(service, id));
+            }
             long revision = before.filter(
                             record -> status.equals(DRAINING) && time.isEmpty() && hasPermanently(record, override))
                     .map(InstanceRecord::overrideRevision)

@@ -15,6 +15,7 @@ import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.Credentials;
 import dev.pharos.client.TlsOptions;
 import dev.pharos.client.internal.CredentialsFile;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.admin.DiscoveryAdmin;
@@ -306,7 +307,7 @@ public final class ServicesContext implements AutoCloseable {
             ConsoleApiClient.objects(page, "events")
                     .forEach(event -> lastCauses.putIfAbsent(
                             event.get("id").getAsString(), event.get("cause").getAsString()));
-        } catch (ExitException noMember) {
+        } catch (ExitException | CallFailedException unknown) {
             return List.of();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
