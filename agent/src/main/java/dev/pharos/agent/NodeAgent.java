@@ -26,7 +26,6 @@ import dev.pharos.agent.registration.ServiceDefinition;
 import dev.pharos.agent.registration.ServiceDefinitionDirectory;
 import dev.pharos.agent.sites.ImportLink;
 import dev.pharos.client.Client;
-import dev.pharos.client.kv.Get;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.discovery.DiscoveryClient;
@@ -250,12 +249,10 @@ final class NodeAgent {
         List<String> endpoints = List.of(urls.split(",", -1));
         List<String> earlier = Files.exists(source) ? Files.readAllLines(source) : List.of();
         if (!earlier.isEmpty() && Collections.disjoint(earlier, endpoints)) {
-            try {
-                client.kv().get(Get.prefix(keys.rootPrefix()).countOnly());
-            } catch (CallFailedException unavailable) {
+            if (!responds(client)) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "using the copy of the registry at {0}, because {1} cannot be read",
+                        "using the copy of the registry at {0}, because {1} is unavailable",
                         earlier,
                         urls);
                 return copies;
@@ -267,6 +264,15 @@ final class NodeAgent {
                     source, out -> out.write(String.join("\n", endpoints).getBytes(UTF_8)));
         }
         return copies;
+    }
+
+    private boolean responds(Client client) {
+        try {
+            client.kv().get(keys.rootPrefix());
+            return true;
+        } catch (CallFailedException failure) {
+            return !failure.isTransient();
+        }
     }
 
     private Path savedDir() {

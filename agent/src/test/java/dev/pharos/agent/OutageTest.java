@@ -164,8 +164,11 @@ class OutageTest {
 
     @Test
     void without_a_network_the_agent_does_not_advertise_a_loopback_address(@TempDir Path folder) throws Exception {
-        List<String> command = new ArrayList<>(
-                List.of(Prerequisites.program("unshare").toString(), "--map-root-user", "--net", "timeout", "60"));
+        String unshare = Prerequisites.program("unshare").toString();
+        Prerequisites.require(
+                TestAgent.run(unshare, "--map-root-user", "--net", "true").isEmpty(),
+                "the permission to create a network namespace");
+        List<String> command = new ArrayList<>(List.of(unshare, "--map-root-user", "--net", "timeout", "60"));
         command.addAll(TestJvm.program(AgentMain.class.getName()));
         command.addAll(List.of("--endpoints=192.0.2.7:2379", "--listen-addr=off", "--data-dir=" + folder));
 
