@@ -57,10 +57,13 @@ final class CommonOptions {
     }
 
     TemplateRenderer renderer() {
-        return files.renderer(
-                program.stats != null
-                        ? program.stats
-                        : files.socket("haproxy-stats.sock").toString());
+        return files.renderer(statsSocket());
+    }
+
+    private String statsSocket() {
+        return program.stats != null
+                ? program.stats
+                : files.socket("haproxy-stats.sock").toString();
     }
 
     /** The options that determine the content of the files, with absolute paths. */
@@ -71,7 +74,7 @@ final class CommonOptions {
             List<String> rawKeyPrefixes,
             String registryPrefix,
             @Nullable String clusterPort,
-            @Nullable String stats) {}
+            String stats) {}
 
     void saveRendering(StateDirectory state) {
         List<String> templates = files.templates().stream()
@@ -84,7 +87,7 @@ final class CommonOptions {
                 files.rawKeyPrefixes,
                 registry.registryPrefix,
                 registry.clusterPort,
-                program.stats);
+                statsSocket());
         try {
             DurableFiles.replacePrivate(
                     state.options(),

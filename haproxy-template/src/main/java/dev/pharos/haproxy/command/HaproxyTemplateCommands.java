@@ -165,9 +165,7 @@ public final class HaproxyTemplateCommands {
                 }
                 out.println(service + ": " + serviceSnapshot);
                 conflict(rendered).ifPresent(reason -> out.println("conflict: " + reason));
-                omittedWords(serviceSnapshot)
-                        .forEach(word -> out.println(
-                                "hidden from templates, because it is not one word: " + TerminalText.line(word)));
+                hintsFor(serviceSnapshot).map(TerminalText::line).forEach(out::println);
                 DiscoveryKeys keys = new DiscoveryKeys(options.registry.registryPrefix);
                 for (KeyValue pair :
                         preview.registry().catalog().rawSnapshot().withPrefix(keys.servicePrefix(service))) {
@@ -198,12 +196,18 @@ public final class HaproxyTemplateCommands {
                             AtomicFileWriter.read(options.files.state().status()), service);
         }
 
-        private static Stream<String> omittedWords(ServiceSnapshot service) {
-            return service.instances().stream()
+        private static Stream<String> hintsFor(ServiceSnapshot service) {
+            Stream<String> misspelled = service.settings().values().keySet().stream()
+                    .flatMap(name -> SettingTypes.findIntended(name)
+                            .map(known -> "the setting " + name + " is unknown; did you mean " + known + "?")
+                            .stream());
+            Stream<String> omitted = service.instances().stream()
                     .map(ServiceInstance::attributes)
                     .flatMap(all -> Stream.concat(Stream.of(all.zone(), all.version()), all.tags().stream()))
                     .filter(text -> !text.isEmpty() && !SettingTypes.isWord(text))
-                    .distinct();
+                    .distinct()
+                    .map(text -> "hidden from templates, because it is not one word: " + text);
+            return Stream.concat(misspelled, omitted);
         }
 
         private static List<String> missing(RenderPreview preview, Preview rendered, RegistrySnapshot without) {

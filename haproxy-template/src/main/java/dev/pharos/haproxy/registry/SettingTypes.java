@@ -116,9 +116,7 @@ public final class SettingTypes {
                 }
             } else if (type.accepts(value)) {
                 valid.put(name, value);
-                findIntended(name)
-                        .ifPresent(intended -> onIgnored.accept(
-                                "the setting %s is unknown; did you mean %s?".formatted(name, intended)));
+
             } else if (!value.isEmpty()) {
                 onIgnored.accept("the setting %s is ignored: %s".formatted(name, explain(service, type, value)));
             }
@@ -126,8 +124,8 @@ public final class SettingTypes {
         return new ServiceSettings(valid);
     }
 
-    /** A custom template may use any name, so only a name that is very close to a known one counts as misspelled. */
-    private static Optional<String> findIntended(String name) {
+    /** Returns the setting that an unknown name resembles. This is only a hint, because templates may use any name. */
+    public static Optional<String> findIntended(String name) {
         return TYPES.keySet().stream()
                 .filter(known -> !TYPES.containsKey(name)
                         && TerminalText.editDistance(known, name.toLowerCase(Locale.ROOT))
