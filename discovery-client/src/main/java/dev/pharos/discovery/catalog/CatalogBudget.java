@@ -289,7 +289,7 @@ public final class CatalogBudget {
         @Override
         public void onRefillStarted() {
             synchronized (CatalogBudget.this) {
-                if (truncatedBeforeLoad.isEmpty()) {
+                if (truncatedBeforeLoad.size() < MAX_REPORTED_SERVICES) {
                     truncatedBeforeLoad.addAll(truncated);
                 }
                 truncated.clear();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
-import dev.pharos.client.kv.Get;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.internal.InstanceCodec;
@@ -19,7 +18,6 @@ import dev.pharos.wire.value.KeyRange;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -224,29 +222,6 @@ final class CatalogBudgetTest {
 
         try (DiscoveryClient discovery = DiscoveryClient.of(client)) {
             assertThatThrownBy(() -> discovery.register(request)).hasMessageContaining("at most 256 tags");
-        }
-    }
-
-    @Test
-    void a_refill_revives_no_record_that_was_changed_or_deleted_meanwhile() {
-        flood();
-        try (ServiceCatalog catalog = open()) {
-            client.kv().put("discovery/evil/instances/z", SMALL);
-            client.kv()
-                    .delete(Delete.range(KeyRange.from(
-                            Bytes.fromUtf8("discovery/evil/"), Bytes.fromUtf8("discovery/evil/instances/z"))));
-            Random random = new Random(1);
-            while (catalog.snapshot("evil").isTruncated()) {
-                String key = "discovery/evil/instances/" + random.nextInt(20);
-                if (client.kv().delete(Delete.key(key)).deleted() == 0) {
-                    client.kv().put(key, SMALL);
-                }
-            }
-            catalog.syncAsync().join();
-
-            assertThat(catalog.rawSnapshot().keyValues())
-                    .containsExactlyElementsOf(
-                            client.kv().get(Get.prefix("discovery/")).keyValues());
         }
     }
 }

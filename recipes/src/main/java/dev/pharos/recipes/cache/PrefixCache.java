@@ -170,6 +170,10 @@ public final class PrefixCache implements AutoCloseable {
         @GuardedBy("PrefixCache.this")
         private @Nullable Refill refill;
 
+        /** The revision of the last batch. The snapshot is older if all pairs of that batch were omitted. */
+        @GuardedBy("PrefixCache.this")
+        private long seenRevision;
+
         /** The state that is being read; null at other times. */
         @GuardedBy("PrefixCache.this")
         private @Nullable Map<Bytes, KeyValue> loading;
@@ -230,6 +234,7 @@ public final class PrefixCache implements AutoCloseable {
                 if (closed) {
                     return;
                 }
+                seenRevision = batch.revision();
                 if (batch.origin() == Origin.SNAPSHOT) {
                     List<KeyValue> pairs = List.copyOf(loading().values());
                     loading = null;
@@ -332,7 +337,7 @@ public final class PrefixCache implements AutoCloseable {
                         .filter(pair -> !room.has(pair.key()) && source.isCurrent(pair))
                         .map(pair -> new WatchEvent(WatchEvent.Type.PUT, pair, Optional.empty()))
                         .toList();
-                WatchBatch admitted = select(new WatchBatch(Origin.EVENTS, snapshot.revision(), missing));
+                WatchBatch admitted = select(new WatchBatch(Origin.EVENTS, seenRevision, missing));
                 if (!admitted.events().isEmpty()) {
                     apply(admitted);
                 }

@@ -7,8 +7,10 @@ import dev.pharos.client.internal.CallbackThreadPool;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
+import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.OwnServerTestBase;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,8 +20,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -210,5 +215,82 @@ final class PrefixCacheTest extends OwnServerTestBase {
 
         Await.until(() -> file.load().isPresent());
         assertThat(file.load().orElseThrow().at()).isEqualTo(later);
+    }
+
+    @Test
+    void a_refill_revives_no_key_that_was_deleted_after_its_revision() {
+        for (int i = 100; i < 250; i++) {
+            client.kv().put("a/" + i, "old");
+        }
+        // The first page of the refill has 100 keys, and fixes the revision of the second.
+        LateAdmission admission = new LateAdmission(() -> {
+            client.kv().delete("a/249");
+            client.kv().get("a/249");
+        });
+
+        try (PrefixCache cache = PrefixCache.openBounded(client, "a/", Optional.empty(), admission)) {
+            Await.until(() -> cache.get("a/248").isPresent());
+
+            assertThat(cache.sync().keyValues()).hasSize(149);
+        }
+    }
+
+    /** Has no room until the first refill. */
+    private static final class LateAdmission implements InternalCaches.Admission {
+        private final Set<Bytes> keys = new HashSet<>();
+        private final Runnable onFirstKey;
+        private boolean hasRoom;
+
+        LateAdmission(Runnable onFirstKey) {
+            this.onFirstKey = onFirstKey;
+        }
+
+        @Override
+        public void onRefillStarted() {
+            hasRoom = true;
+        }
+
+        @Override
+        public void add(KeyValue pair) {
+            if (hasRoom && keys.add(pair.key()) && keys.size() == 1) {
+                onFirstKey.run();
+            }
+        }
+
+        @Override
+        public void remove(Bytes key) {
+            keys.remove(key);
+        }
+
+        @Override
+        public boolean has(Bytes key) {
+            return keys.contains(key);
+        }
+
+        @Override
+        public boolean isTruncated() {
+            return !hasRoom;
+        }
+
+        @Override
+        public void clear() {
+            keys.clear();
+        }
+
+        @Override
+        public List<Bytes> takeEvicted() {
+            return List.of();
+        }
+
+        @Override
+        public long maxRevisionBytes() {
+            return 1 << 20;
+        }
+
+        @Override
+        public void onEviction(Runnable listener) {}
+
+        @Override
+        public void onLoaded() {}
     }
 }
