@@ -36,6 +36,7 @@ final class ServerClassLoader extends URLClassLoader {
     private static final String ROCKSDB = "rocksdb/";
     private static final Duration UNUSED_VERSION_RETENTION = Duration.ofDays(30);
     private static final int WRITABLE_BY_OTHERS = 0002;
+    private static final int WRITABLE_BY_GROUP = 0020;
     private static final int STICKY = 01000;
 
     static {
@@ -122,10 +123,14 @@ final class ServerClassLoader extends URLClassLoader {
         // In a container, the user may have no name.
         Path own = Files.createTempFile("pharos-owner", "");
         List<Object> trustedUsers = List.of(0, Files.getAttribute(own, "unix:uid"));
+        Object ownGroup = Files.getAttribute(own, "unix:gid");
         Files.delete(own);
         for (Path path = directory; path != null; path = path.getParent()) {
             int mode = (Integer) Files.getAttribute(path, "unix:mode");
-            boolean isOpen = (mode & WRITABLE_BY_OTHERS) != 0 && ((mode & STICKY) == 0 || path.equals(directory));
+            // Many systems give each user a group of its own, which may write by default.
+            int foreign = WRITABLE_BY_OTHERS
+                    | (ownGroup.equals(Files.getAttribute(path, "unix:gid")) ? 0 : WRITABLE_BY_GROUP);
+            boolean isOpen = (mode & foreign) != 0 && ((mode & STICKY) == 0 || path.equals(directory));
             if (isOpen || !trustedUsers.contains(Files.getAttribute(path, "unix:uid"))) {
                 throw new IOException("another user can change " + path);
             }
