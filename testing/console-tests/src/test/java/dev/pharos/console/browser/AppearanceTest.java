@@ -154,7 +154,7 @@ class AppearanceTest {
             browser.open(empty.clientUrl(), "services");
             browser.awaitText("pharos services register orders");
             browser.screenshot("services-empty");
-            browser.click("Locks and elections");
+            browser.click("Locks and queues");
             browser.awaitText("etcdctl lock");
             browser.click("Keys");
             browser.awaitText("etcdctl put");

@@ -285,7 +285,7 @@ class ChangesTest {
             browser.assertAccessible();
             browser.confirm("Publish");
 
-            browser.click("Request status");
+            browser.awaitText("An instance has rejected the configuration");
             browser.awaitMatch("rejected settings/orders/application.yml: days must be a whole number");
             browser.awaitText("a mistake");
             browser.click("Version 1");
@@ -293,6 +293,7 @@ class ChangesTest {
             browser.screenshot("config");
             browser.click("Roll back to this version");
             browser.confirm("Publish");
+            browser.click("Request status");
             browser.awaitMatch(" 3 current");
             assertThat(days.get()).isOne();
             assertThat(browser.errors()).allMatch(error -> error.contains("config-plan"));

@@ -122,7 +122,7 @@ class UsersTest {
         browser.awaitText("draining set by an operator");
         browser.click("Overview");
         browser.awaitText("does not require a certificate", "Keys 6");
-        browser.click("Locks and elections");
+        browser.click("Locks and queues");
         browser.awaitText("There are no active locks");
         browser.click("Leases");
         // The instances of all services share one lease, which Ada can't see because it has keys of other services.

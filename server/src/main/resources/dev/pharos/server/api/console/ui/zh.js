@@ -15,7 +15,7 @@ export default {
   'and {count} more': '另有 {count} 项',
   'Overview': '概览',
   'Services': '服务',
-  'Locks and elections': '锁与选举',
+  'Locks and queues': '锁与队列',
   'Keys': '键',
   'Leases': '租约',
   'Access': '访问控制',
@@ -109,8 +109,8 @@ export default {
   'End the session': '结束会话',
   'Do this only if the process is dead or hung. A running process may keep working while the next holder starts.':
     '仅在进程已退出或卡死时执行此操作。如果它仍在运行，可能会与下一个持有者同时工作。',
-  'This ends session {lease}, including its other locks and its registrations.':
-    '此操作将结束会话 {lease}，它的其他锁和注册也会一并结束。',
+  'This ends session {lease}, including its other locks. Its process stays in the registry.':
+    '这将结束会话 {lease}，包括它的其他锁。其进程仍保留在注册中心。',
   'The session of a dead process expires automatically. If “Time left” keeps resetting, the process is still running.':
     '已退出的进程会在剩余时间耗尽后自动失去会话。如果剩余时间不断重置，说明进程仍在运行。',
   'I have checked that the process is dead or hung.': '我已确认该进程已退出或卡死。',
@@ -554,7 +554,8 @@ export default {
   'Content': '内容',
   'Files': '文件',
   'New file': '新建文件',
-  'There is no configuration yet': '还没有配置',
+  '“{application}” has no files': '“{application}”没有文件',
+  'An instance has rejected the configuration, so new instances may fail to start.': '有实例拒绝了该配置，新实例可能无法启动。',
   'To publish the files of a directory:': '发布某个目录中的文件：',
   'Changed directly since the latest version: {keys}': '最新版本之后直接写入：{keys}',
   'Version {number}': '版本 {number}',

@@ -16,6 +16,13 @@ const Changes = ({ changes }) => changes.map(({ key, before, after }) => html`<d
     : html`<${Diff} before=${before} after=${after} label=${key} />`}
 </div>`);
 
+/** Instances write their reports only while a request key exists, which has a lease. */
+async function requestStatus(appPrefix) {
+  const { ID } = await call('lease/grant', { TTL: REPORT_SECONDS });
+  const token = Array.from(crypto.getRandomValues(new Uint8Array(16)), byte => (byte & 15).toString(16)).join('');
+  await call('kv/put', { key: toBase64(utf8(`${appPrefix}?ask-${token}`)), value: btoa('REPORT'), lease: ID });
+}
+
 /** Shows the difference, and publishes it unless it has changed meanwhile. */
 async function askToPublish(appPrefix, change, message = '') {
   const [, prefix, application] = appPrefix.match(/^(.*?)([^/]+)\/$/);
@@ -34,6 +41,8 @@ async function askToPublish(appPrefix, change, message = '') {
       let isCurrent = JSON.stringify(plan.changes) === JSON.stringify(changes);
       for (const transaction of plan.transactions) isCurrent &&= (await call('kv/txn', transaction)).succeeded;
       if (!isCurrent) throw new Error(t('A key was changed concurrently, so nothing was written. Cancel, and retry.'));
+      // The version is published, so a failure here must not invite a repetition.
+      await requestStatus(appPrefix).catch(() => {});
     },
   });
 }
@@ -70,7 +79,7 @@ function Files({ data, params, canChange }) {
           <span>${key.slice(data.prefix.length)}</span>
         </a>
       </li>`)}</ul>`
-      : html`<${Empty} title=${t('There is no configuration yet')} hint=${t('To publish the files of a directory:')} command="pharos config push DIR" />`}
+      : html`<${Empty} title=${t('“{application}” has no files', { application: data.application })} hint=${t('To publish the files of a directory:')} command="pharos config push DIR" />`}
     <${Incomplete} when=${data.files.length < data.count} />
   <//>`;
 }
@@ -99,13 +108,7 @@ function Version({ data, number, canChange }) {
   <//>`;
 }
 
-/** Instances write their reports only while a request key exists, which has a lease. */
 function Instances({ data, canAsk }) {
-  const ask = async () => {
-    const { ID } = await call('lease/grant', { TTL: REPORT_SECONDS });
-    const token = Array.from(crypto.getRandomValues(new Uint8Array(16)), byte => (byte & 15).toString(16)).join('');
-    await call('kv/put', { key: toBase64(utf8(`${data.prefix}?ask-${token}`)), value: btoa('REPORT'), lease: ID });
-  };
   const states = {
     current: ['good', t('current')],
     canary: ['accent', t('canary')],
@@ -122,7 +125,7 @@ function Instances({ data, canAsk }) {
     ]} />`}
     <div class="card-body">
       ${canAsk
-        ? html`<${ActionForm} action=${ask} submit=${t('Request status')} />`
+        ? html`<${ActionForm} action=${() => requestStatus(data.prefix)} submit=${t('Request status')} />`
         : html`<${Empty} title=${t('Instances report only on request')} hint=${t('Allow changes to query them here, or run:')} command="pharos config status APPLICATION" />`}
     </div>
   <//>`;
@@ -135,7 +138,9 @@ function Application({ data, params, canChange: isAllowed }) {
   const detail = data.content !== undefined && name
     ? html`<${File} key=${name} data=${data} name=${name} canChange=${canChange} />`
     : data.changes && params.version && html`<${Version} data=${data} number=${params.version} canChange=${canChange} />`;
-  return html`<div class="keys ${detail ? 'with-key' : ''}"><${Files} data=${data} params=${params} canChange=${canChange} />${detail}</div>
+  const isRejected = data.instances.some(({ state }) => state === 'rejected');
+  return html`${isRejected && html`<${Notice} tone="warning">${t('An instance has rejected the configuration, so new instances may fail to start.')}<//>`}
+    <div class="keys ${detail ? 'with-key' : ''}"><${Files} data=${data} params=${params} canChange=${canChange} />${detail}</div>
     <${Versions} data=${data} />
     <${Instances} data=${data} canAsk=${canChange} />`;
 }

@@ -22,7 +22,7 @@ function askToRelease(lock, holder) {
     body: html`<div class="notice bad">
         ${t('Do this only if the process is dead or hung. A running process may keep working while the next holder starts.')}
       </div>
-      <p>${t('This ends session {lease}, including its other locks and its registrations.', holder)}</p>
+      <p>${t('This ends session {lease}, including its other locks. Its process stays in the registry.', holder)}</p>
       <p>${t('The session of a dead process expires automatically. If “Time left” keeps resetting, the process is still running.')}</p>
       ${holder.value && html`<code class="command">${holder.value}</code>`}
       <label><input type="checkbox" required /> ${t('I have checked that the process is dead or hung.')}</label>`,
