@@ -210,13 +210,14 @@ final class ProgressTest {
     void the_exception_of_a_handler_is_logged_and_counted() {
         WorkQueue queue = resources.push(
                 WorkQueue.of(session, name, QueueOptions.defaults().withMaxAttempts(1)));
-        IOException cause = new IOException("the real cause");
+        IOException cause = new IOException("cannot ship", new IOException("the real cause"));
         queue.add("\0pharos?a=b\nlooks like an envelope");
         resources.push(queue.startWorkers(1, item -> {
             throw cause;
         }));
         Await.until(() -> queue.sizes().dead() == 1);
         assertThat(logged(name)).extracting(LogRecord::getThrown).contains(cause);
+        assertThat(queue.deadLetters().list(1).get(0).reason()).contains("cannot ship", "the real cause");
         assertThat(queue.deadLetters().list(1).get(0).value().toUtf8())
                 .isEqualTo("\0pharos?a=b\nlooks like an envelope");
         assertThat(meters).containsEntry(RecipeMeter.QUEUE_FAILURES, 1L).containsKey(RecipeMeter.QUEUE_DEPTH);

@@ -10,6 +10,7 @@ import dev.pharos.recipes.internal.contention.SessionPositions;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * is thread-safe.
  */
 public final class WorkerPool implements AutoCloseable {
+    private static final int MAX_CAUSES = 100;
+
     /** Longer than a healthy cluster needs for a claim and its release. */
     private static final int SETTLE_SECONDS = 5;
 
@@ -129,7 +132,7 @@ public final class WorkerPool implements AutoCloseable {
                 handling = null;
                 failure.ifPresent(thrown -> LOG.log(Level.WARNING, "the handler failed for " + claim, thrown));
                 if (!claim.isEnded()) {
-                    failure.map(Throwable::toString).ifPresentOrElse(claim::fail, claim::ack);
+                    failure.map(WorkerPool::describe).ifPresentOrElse(claim::fail, claim::ack);
                 }
             } catch (RuntimeException failure) {
                 LOG.log(
@@ -141,5 +144,16 @@ public final class WorkerPool implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** Frameworks wrap exceptions, so often only the root cause tells an operator what to fix. */
+    private static String describe(Throwable failure) {
+        // A chain of causes may be circular.
+        return failure
+                + Stream.iterate(failure.getCause(), Objects::nonNull, Throwable::getCause)
+                        .limit(MAX_CAUSES)
+                        .reduce((outer, inner) -> inner)
+                        .map(root -> "; caused by " + root)
+                        .orElse("");
     }
 }
