@@ -417,4 +417,41 @@ final class LoadBalancerSimulationTest {
 
         assertThat(simulation.run(60).shareOf("c")).isLessThan(0.05);
     }
+
+    @Test
+    void a_url_that_always_fails_leaves_the_retry_budget_to_the_others() {
+        Simulation simulation = simulation(1, 4);
+        int[] brokenAttempts = {0};
+        int[] brokenCalls = {0};
+        simulation.setAll(path -> {
+            boolean isBroken = path.equals("/broken");
+            brokenAttempts[0] += isBroken ? 1 : 0;
+            return isBroken || simulation.random.nextInt(50) == 0 ? Reply.of(Result.ERROR) : simulation.healthy();
+        });
+        simulation.addCaller(DEFAULTS, 40, () -> {
+            boolean isBroken = simulation.random.nextInt(5) == 0;
+            brokenCalls[0] += isBroken ? 1 : 0;
+            return isBroken ? "GET /broken" : "GET /";
+        });
+
+        Counts counts = simulation.run(300);
+
+        assertThat(brokenAttempts[0] - brokenCalls[0]).as("hopeless retries").isLessThan(20);
+        assertThat(counts.failed - brokenCalls[0])
+                .as("of about 190 sporadic errors")
+                .isLessThan(20);
+    }
+
+    @Test
+    void a_refusing_instance_returns_as_quickly_after_a_long_outage_as_after_a_short_one() {
+        for (int seconds = 100; seconds < 130; seconds += 10) {
+            Simulation simulation = posting(4, 200).apply(1);
+            simulation.set("a", path -> Reply.of(Result.NOT_SENT));
+            simulation.run(seconds);
+            simulation.set("a", path -> simulation.healthy());
+            simulation.run(5);
+
+            assertEvenShares(simulation.run(10));
+        }
+    }
 }
