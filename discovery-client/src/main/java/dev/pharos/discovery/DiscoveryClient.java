@@ -237,7 +237,11 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         Subscription acknowledgements =
                 site.isEmpty() || site.equals(options.site()) ? acknowledge(name, catalog) : () -> {};
         return InternalServiceViews.newServiceView(
-                name, fullName, catalog, acknowledgements, options.loadBalancer(), options.metrics());
+                new InternalServiceViews.Names(name, fullName),
+                catalog,
+                acknowledgements,
+                options.loadBalancer(),
+                options.metrics());
     }
 
     private ServiceCatalog.Options catalogOptions(Optional<Path> file) {

@@ -15,14 +15,16 @@ import dev.pharos.wire.Internal;
 public final class InternalServiceViews {
     private InternalServiceViews() {}
 
+    /** The name of a service, and its label in metrics, which may include a site. */
+    public record Names(String service, String label) {}
+
     public static ServiceView newServiceView(
-            String name,
-            String label,
+            Names names,
             ServiceCatalog catalog,
             Subscription acks,
             LoadBalancerOptions options,
             DiscoveryMetrics metrics) {
-        return new ServiceView(name, label, catalog, acks, options, metrics);
+        return new ServiceView(names.service(), names.label(), catalog, acks, options, metrics);
     }
 
     public static InternalLoadBalancers.Listener balancerListener(ServiceView view) {

@@ -81,7 +81,11 @@ public final class EtcdNamingClient implements ServiceLocator, AutoCloseable {
         EtcdNamingCodec codec = new EtcdNamingCodec(target);
         ServiceCatalog catalog = ServiceCatalog.open(client, codec, codec.prefix(), selfPreservation);
         return InternalServiceViews.newServiceView(
-                codec.service(), codec.service(), catalog, () -> {}, loadBalancer, metrics);
+                new InternalServiceViews.Names(codec.service(), codec.service()),
+                catalog,
+                () -> {},
+                loadBalancer,
+                metrics);
     }
 
     /**

@@ -112,9 +112,9 @@ public final class RoleCommands {
                         && other.getPermType() != wanted.getPermType())
                 .findAny()
                 .ifPresent(
-                        other -> command.printDiagnostic(
-                                "Warning: the role still has an earlier " + other.getPermType()
-                                        + " permission for these keys. To remove it, revoke the permission, and then grant it again."));
+                        other -> command.printDiagnostic("Warning: the role still has an earlier " + other.getPermType()
+                                + " permission for these keys. To remove it, revoke the permission,"
+                                + " and then grant it again."));
     }
 
     private static Permission.Type type(String word) {

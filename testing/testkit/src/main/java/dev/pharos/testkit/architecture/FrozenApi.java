@@ -58,9 +58,9 @@ public final class FrozenApi {
                 .map(JavaMember::getFullName)
                 .toList();
         if (!marked.isEmpty()) {
-            throw new AssertionError(
-                    "Stable types have internal members. Make them package-private, and add them to the accessor of their package, such as InternalClients.\n"
-                            + String.join("\n", marked));
+            throw new AssertionError("Stable types have internal members. Make them package-private,"
+                    + " and add them to the accessor of their package, such as InternalClients.\n"
+                    + String.join("\n", marked));
         }
     }
 

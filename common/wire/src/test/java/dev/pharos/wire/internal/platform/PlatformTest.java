@@ -3,6 +3,7 @@ package dev.pharos.wire.internal.platform;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.net.InetAddresses;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.selection.Prerequisites;
@@ -86,7 +87,9 @@ final class PlatformTest {
                 """.replace("\n", "\r\n");
 
         assertThat(ListeningSockets.parseNetstat(output, 812))
-                .containsExactly(new InetSocketAddress("0.0.0.0", 8080), new InetSocketAddress("::1", 9090));
+                .containsExactly(
+                        new InetSocketAddress("0.0.0.0", 8080),
+                        new InetSocketAddress(InetAddresses.forString("::1"), 9090));
         assertThatThrownBy(
                         () -> ListeningSockets.parseNetstat("  TCP    0.0.0.0:8080   0.0.0.0:0   LISTENING\r\n", 812))
                 .hasMessageContaining("does not show the processes");

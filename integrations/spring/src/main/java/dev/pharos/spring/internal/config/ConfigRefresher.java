@@ -225,6 +225,14 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
             steps.forEach(runner);
         }
 
+        private void warnOfUpdateInPlace(String bean) {
+            if (!context.getBean(bean).getClass().getName().startsWith("org.springframework.")
+                    && updatedInPlace.add(bean)) {
+                LOG.warn("The properties of the bean " + bean + " were updated one by one, so a concurrent call can see"
+                        + " both old and new values. To replace the bean as a whole, add @RefreshScope.");
+            }
+        }
+
         private void rebind(
                 ConfigurationPropertiesBean bean, ConfigChange change, ConfigurationPropertiesRebinder rebinder) {
             if (context.getBean(SwappableProperties.class)
@@ -235,12 +243,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
                     || !rebinder.rebind(bean.getName())) {
                 return;
             }
-            if (!bean.getInstance().getClass().getName().startsWith("org.springframework.")
-                    && updatedInPlace.add(bean.getName())) {
-                LOG.warn(
-                        "The properties of the bean " + bean.getName()
-                                + " were updated one by one, so a concurrent call can see both old and new values. To replace the bean as a whole, add @RefreshScope.");
-            }
+            warnOfUpdateInPlace(bean.getName());
             List<ConfigurationPropertyName> removed =
                     change.removedBelow(bean.getAnnotation().prefix());
             try {

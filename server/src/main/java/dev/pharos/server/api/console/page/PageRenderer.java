@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 public final class PageRenderer {
     /** The parameters of all pages. Others are ignored. */
     public static final Set<String> PARAMETERS = Set.of(
-            ("revision time registry filter service port prefix from key version text values lease proxy generation user"
-                            + " address window sort quick production exact only after application name")
+            ("revision time registry filter service port prefix from key version text values lease proxy generation"
+                            + " user address window sort quick production exact only after application name")
                     .split(" "));
 
     /** The page that is requested with a POST, and the parameter in which it gets the body. */
