@@ -8,6 +8,7 @@ import dev.pharos.discovery.loadbalancer.BalancedCall.Result;
 import dev.pharos.discovery.loadbalancer.Simulation.Counts;
 import dev.pharos.discovery.loadbalancer.Simulation.Reply;
 import dev.pharos.formats.registry.ServiceInstance;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -453,5 +454,18 @@ final class LoadBalancerSimulationTest {
 
             assertEvenShares(simulation.run(10));
         }
+    }
+
+    @Test
+    void a_slow_start_ends_without_any_change_in_the_registry() {
+        ServiceInstance old = TestInstances.of("old");
+        ServiceInstance added = new ServiceInstance(
+                "orders", "new", old.host(), old.ports(), old.attributes(), 100, old.status(), Simulation.START);
+        Simulation simulation = new Simulation(1, old, added);
+        simulation.addCaller(DEFAULTS.withSlowStart(Duration.ofMinutes(1)), 200, () -> "GET /");
+
+        assertThat(simulation.run(5).shareOf("new")).isLessThan(0.15);
+        simulation.run(60);
+        assertThat(simulation.run(10).shareOf("new")).isCloseTo(0.5, withinPercentage(10));
     }
 }

@@ -17,6 +17,8 @@ import java.util.function.Supplier;
 
 /** Callers with real load balancers, and the instances that they call, in simulated time. */
 final class Simulation {
+    static final Instant START = Instant.ofEpochSecond(3600);
+
     private static final double NANOS_PER_SECOND = 1e9;
 
     final SplittableRandom random;
@@ -106,7 +108,7 @@ final class Simulation {
     /** @param requests returns the method and the path of each request */
     void addCaller(LoadBalancerOptions options, double perSecond, Supplier<String> requests) {
         BalancerEnvironment environment =
-                new BalancerEnvironment(() -> nanos, () -> Instant.ofEpochSecond(3600, nanos), random::nextDouble);
+                new BalancerEnvironment(() -> nanos, () -> START.plusNanos(nanos), random::nextDouble);
         ServiceLoadBalancer balancer = new ServiceLoadBalancer(
                 () -> snapshot,
                 options,
