@@ -186,14 +186,14 @@ class BalancingContractTest {
                             .build()
                             .method(method)
                             .uri(url);
-                    return nameIn((method == POST ? request.body(BODY) : request)
+                    return nameIn((method.equals(POST) ? request.body(BODY) : request)
                             .retrieve()
                             .toBodilessEntity());
                 };
             case REST_TEMPLATE ->
                 method -> nameIn(application
                         .getBean(RestTemplate.class)
-                        .exchange(url, method, method == POST ? new HttpEntity<>(BODY) : null, Void.class));
+                        .exchange(url, method, method.equals(POST) ? new HttpEntity<>(BODY) : null, Void.class));
             case WEB_CLIENT ->
                 method -> {
                     WebClient.RequestBodySpec request = application
@@ -201,7 +201,7 @@ class BalancingContractTest {
                             .build()
                             .method(method)
                             .uri(url);
-                    return nameIn((method == POST ? request.bodyValue(BODY) : request)
+                    return nameIn((method.equals(POST) ? request.bodyValue(BODY) : request)
                             .retrieve()
                             .toBodilessEntity()
                             .block(timeout));
@@ -212,7 +212,7 @@ class BalancingContractTest {
                         .build();
                 yield method -> {
                     Request.Options options = new Request.Options(timeout, timeout, true);
-                    return nameIn(method == POST ? api.post(BODY, options) : api.get(options));
+                    return nameIn(method.equals(POST) ? api.post(BODY, options) : api.get(options));
                 };
             }
             case GATEWAY ->
@@ -277,7 +277,7 @@ class BalancingContractTest {
                             .timeout(timeout)
                             .method(
                                     method.name(),
-                                    method == POST ? BodyPublishers.ofString(BODY) : BodyPublishers.noBody())
+                                    method.equals(POST) ? BodyPublishers.ofString(BODY) : BodyPublishers.noBody())
                             .build(),
                     BodyHandlers.discarding());
             return response.statusCode() == 200
