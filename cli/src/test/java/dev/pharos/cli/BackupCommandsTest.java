@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -244,8 +245,10 @@ final class BackupCommandsTest {
         member.stop();
         cluster.succeed("cluster recover --yes --lease-wait 1h --data-dir " + member.dataDir());
         Endpoint metrics = Endpoint.parse("http://127.0.0.1:" + FreePort.next());
-        Thread start = new Thread(
-                () -> catchThrowable(() -> member.start("--listen-metrics-urls=http://" + metrics.address())));
+        Thread start = new Thread(new FutureTask<>(() -> {
+            member.start("--listen-metrics-urls=http://" + metrics.address());
+            return member;
+        }));
         start.start();
         try {
             Await.until(() -> catchThrowable(() -> statusOf(metrics, "/livez")) == null);

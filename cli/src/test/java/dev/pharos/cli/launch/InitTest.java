@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -252,7 +253,7 @@ final class InitTest {
         }
     }
 
-    private TreeSet<String> snapshots() {
+    private NavigableSet<String> snapshots() {
         return Stream.ofNullable(folder.resolve("m1/snapshots").toFile().list())
                 .flatMap(Stream::of)
                 .filter(name -> name.endsWith(".db"))

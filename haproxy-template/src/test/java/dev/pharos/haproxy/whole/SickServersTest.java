@@ -68,7 +68,7 @@ final class SickServersTest {
     private void sendRequests(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             try (TestHttpClient http = new TestHttpClient(process.port(), "orders")) {
-                catchThrowable(() -> http.get("/"));
+                Throwable unused = catchThrowable(() -> http.get("/"));
             }
         }
     }
