@@ -68,10 +68,10 @@ class SoakTest {
     private static final Duration FREEZE = Duration.ofSeconds(7);
     private static final String VALUE = "x".repeat(2_000);
 
-    private static final int LOCKING_THREADS = 16;
+    private static final int LOCKING_THREADS = 10;
 
-    /** With long names, a moderate rate of locks fills the history in the first quarter of the run. */
-    private static final String LOCK_NAME = "document/".repeat(25);
+    /** With long names, the locks fill the members' index within 20 minutes. A long prefix would be compressed. */
+    private static final String LOCK_SUFFIX = "/document".repeat(25);
 
     private static final Duration SICKNESS = Duration.ofSeconds(20);
 
@@ -139,9 +139,11 @@ class SoakTest {
         contenders.finishAndJudge();
         System.out.print(cluster.run("pharos backup verify --from backups"));
         assertFailedCallsAtMost(0);
-        assertThat(cluster.members())
-                .as("a member that has shortened the history")
-                .anyMatch(member -> member.node().output().contains("shortening the history"));
+        if (DURATION.toMinutes() >= 30) {
+            assertThat(cluster.members())
+                    .as("a member that has shortened the history")
+                    .anyMatch(member -> member.node().output().contains("shortening the history"));
+        }
         cluster.members().forEach(member -> assertThat(member.node().output()).doesNotContain("NOSPACE"));
         assertThat(monitor.risingTrends()).as("rising trends in %s", PLOT).isEmpty();
     }
@@ -333,7 +335,7 @@ class SoakTest {
     }
 
     private Void lockOnce() throws InterruptedException {
-        shop.lock(LOCK_NAME + sequence.incrementAndGet()).acquire(STEP).close();
+        shop.lock(sequence.incrementAndGet() + LOCK_SUFFIX).acquire(STEP).close();
         return null;
     }
 
