@@ -36,4 +36,9 @@ public final class WeightedInstance {
     WeightedInstance scaled(double factor) {
         return new WeightedInstance(instance, share * factor, stats);
     }
+
+    @Override
+    public String toString() {
+        return "WeightedInstance[" + instance.address() + ", share " + share + "]";
+    }
 }
