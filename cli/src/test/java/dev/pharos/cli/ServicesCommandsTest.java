@@ -206,6 +206,8 @@ final class ServicesCommandsTest {
         assertThat(run("list", "orders").err()).startsWith("orders: " + summary + "; lost most recently: lost");
         assertThat(runSuccessfully("show", "orders")).contains("2; " + summary + "\n");
         assertThat(run("drain", "orders", "typo").err()).contains("known instances: a, b; " + summary);
+        runSuccessfully("weight", "orders", "lost", "50");
+        runSuccessfully("reset", "orders", "lost");
         runSuccessfully("drain", "orders", "lost");
         assertThat(client.kv().get("discovery/orders/overrides/lost")).isPresent();
         assertThat(run("list", "gone").err())

@@ -343,6 +343,8 @@ final class InitTest {
     @Tag("long")
     void the_printed_commands_grow_a_cluster_move_a_member_and_replace_outdated_data() throws Exception {
         succeed(pharos("init --out ./prod " + address(1) + " " + address(2).replace(".1:", ".2:")));
+        // Only a leader that remembers what a member has acknowledged can notice its outdated data.
+        succeed(shell.shell("echo 'election-timeout: 5000' | tee -a prod/m?/pharos.yml"));
         shell.set("PHAROS_CLUSTER_DIR", "");
         shell.set("PHAROS_CREDENTIALS", folder + "/prod/admin.credentials");
         install("m1");

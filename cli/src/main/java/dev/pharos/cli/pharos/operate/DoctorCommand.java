@@ -69,7 +69,7 @@ public final class DoctorCommand implements Command {
                     + " command, and the validity of its own certificate.",
             "");
     private static final Remedy WAIT =
-            new Remedy("The member's log shows the remaining time. A restart begins the wait again.", "");
+            new Remedy("The member logged the remaining time when it started. A restart begins the wait again.", "");
 
     private static final Remedy CHECK_LOAD = new Remedy(
             "An election may be in progress, or the members may be overloaded. Check again:",

@@ -304,7 +304,8 @@ public final class ServicesContext implements AutoCloseable {
         try {
             JsonObject page =
                     new ConsoleApiClient(this).get("services", Map.of("registry", keys.root(), "service", service));
-            ConsoleApiClient.objects(page, "events")
+            ConsoleApiClient.objects(page, "events").stream()
+                    .filter(event -> !event.get("cause").getAsString().matches("overridden|reset"))
                     .forEach(event -> lastCauses.putIfAbsent(
                             event.get("id").getAsString(), event.get("cause").getAsString()));
         } catch (ExitException | CallFailedException unknown) {

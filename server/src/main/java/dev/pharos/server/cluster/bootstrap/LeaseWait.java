@@ -26,10 +26,9 @@ public final class LeaseWait {
         return Files.exists(dir.leaseWait());
     }
 
-    /** Blocks for the rest of the wait time that is stored in the data directory. Later starts do not wait. */
+    /** Blocks for the rest of a {@linkplain #isPending pending} wait. Later starts do not wait. */
     public void await(ServerLog log) throws InterruptedException {
         Path file = dir.leaseWait();
-
         try {
             Duration remaining = Duration.ofMillis(
                             Long.parseLong(Files.readString(file).strip()))
