@@ -176,7 +176,7 @@ public final class CatalogBudget {
 
         private final Set<String> truncated = new HashSet<>();
 
-        /** Empty unless a load is in progress. */
+        /** Empty unless a load or a refill is incomplete. */
         @GuardedBy("CatalogBudget.this")
         private final Set<String> truncatedBeforeLoad = new HashSet<>();
 

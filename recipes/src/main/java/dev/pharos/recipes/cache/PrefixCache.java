@@ -322,9 +322,11 @@ public final class PrefixCache implements AutoCloseable {
                 refill = started;
                 room.onRefillStarted();
             }
+            // The listeners must have all pairs before the admission reports that none is omitted.
             whenDone(
                     watcher.syncAsync().thenCompose(started::read),
-                    (done, failure) -> endRefill(started, failure == null));
+                    (done, failure) -> endRefill(started, failure == null),
+                    callbacks);
         }
 
         /** Returns whether the refill is still wanted. */
@@ -599,7 +601,6 @@ public final class PrefixCache implements AutoCloseable {
     public void close() {
         synchronized (this) {
             closed = true;
-
             if (admission != null) {
                 admission.clear();
             }

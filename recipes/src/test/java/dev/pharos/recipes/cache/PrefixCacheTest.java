@@ -235,6 +235,18 @@ final class PrefixCacheTest extends OwnServerTestBase {
         }
     }
 
+    @Test
+    void a_refill_advances_the_revision_to_that_of_its_pairs() {
+        try (PrefixCache cache = PrefixCache.openBounded(client, "a/", Optional.empty(), new LateAdmission(() -> {}))) {
+            cache.ready().join();
+            long revision = client.kv().put("a/omitted", "").revision();
+
+            Await.until(() -> cache.get("a/omitted").isPresent());
+
+            assertThat(cache.snapshot().revision()).isGreaterThanOrEqualTo(revision);
+        }
+    }
+
     /** Has no room until the first refill. */
     private static final class LateAdmission implements InternalCaches.Admission {
         private final Set<Bytes> keys = new HashSet<>();
