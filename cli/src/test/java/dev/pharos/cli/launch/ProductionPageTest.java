@@ -38,7 +38,8 @@ final class ProductionPageTest {
     /** What happens to the machines between the commands of the page, by the command that follows. */
     private static final Map<String, String> EVENTS = Map.of(
             "pharos doctor --production",
-            "await pharos doctor --production --quick",
+            // The members learn of a new backup one after the other, and any of them may answer the doctor.
+            "for m in 1 2 3; do await pharos doctor --production --quick --endpoints https://10.0.0.$m:2379; done",
             "pharos cluster add m4",
             """
                     pharos apps add shop --calls orders --out shop.credentials
