@@ -9,7 +9,6 @@ import dev.pharos.server.several.ClusterProcessMember.Program;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests clusters whose members have different settings. */
 @Timeout(300)
@@ -76,8 +77,9 @@ class UnequalMembersTest {
         }
     }
 
-    @Test
-    void a_request_reaches_members_that_would_not_take_one_so_long_from_clients() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void a_request_reaches_members_that_would_not_take_one_so_long_from_clients(int leader) {
         try (ProcessCluster cluster = two(plain -> plain.withFlags("--max-request-bytes=25000000"), plain -> plain)) {
             ByteString value = ByteString.copyFrom(new byte[20_000_000]);
             ClusterProcessMember generous = cluster.members().get(0);
@@ -85,15 +87,12 @@ class UnequalMembersTest {
                     .setKey(ByteString.copyFromUtf8("long"))
                     .setValue(value)
                     .build();
-            // On a busy machine, so long a message can delay the heartbeats behind it, and cause an election.
-            Await.until("the put succeeds", () -> {
-                try {
-                    return generous.connection().kv().put(put).hasHeader();
-                } catch (StatusRuntimeException failure) {
-                    assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-                    return false;
-                }
-            });
+            cluster.moveLeader(cluster.members().get(leader));
+            long term = generous.status().getRaftTerm();
+
+            assertThat(generous.connection().kv().put(put).getHeader().getRaftTerm())
+                    .isEqualTo(term);
+
             cluster.assertEqual();
         }
     }

@@ -7,6 +7,7 @@ import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.Proposal;
 import dev.pharos.raft.model.RaftMessage.Append;
 import dev.pharos.raft.model.RaftMessage.Forward;
+import dev.pharos.raft.model.RaftMessage.HeartbeatResponse;
 import dev.pharos.raft.model.RaftMessage.TimeoutNow;
 import dev.pharos.server.cluster.peer.connection.PeerConnectionOptions;
 import dev.pharos.server.network.FailingAllocator;
@@ -86,6 +87,21 @@ final class PeerStreamLifecycleTest {
             sent++;
         }
         assertThat(member.inbox.losses()).isPositive();
+    }
+
+    /** If the responses arrived late, the leader would conclude that it has lost its quorum. */
+    @Test
+    void a_heartbeat_response_does_not_wait_behind_a_large_proposal() throws Exception {
+        TestMember member = closing(TestMember.start(1));
+        member.setMembers(2, "http://127.0.0.1:1");
+        closing(stream(member, "msgapp"));
+        RawConnection messages = closing(stream(member, "message"));
+        Proposal large = Proposal.command(Payload.wrap(new byte[1_000_000]));
+
+        member.network.send(new Forward(new Envelope(1, 2, 0), List.of(large)));
+        member.network.send(new HeartbeatResponse(new Envelope(1, 2, 3), Payload.utf8("still here")));
+
+        assertThat(messages.readThrough("still here").length()).isLessThan(1_000);
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.pharos.raft.codec.MessageCodec;
 import dev.pharos.raft.codec.ProtoWriter;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.Append;
+import dev.pharos.raft.model.RaftMessage.Forward;
 import dev.pharos.server.cluster.peer.connection.PeerStreamWriter.CloseMode;
 import dev.pharos.server.cluster.peer.connection.PeerStreamWriter.OfferResult;
 import dev.pharos.server.network.http.ExchangeListener;
@@ -44,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All connections to one other member. In etcd's protocol, the receiver opens the streams: it sends a GET request, and
- * reads messages from the endless response. Log entries have a stream of their own, so they don't delay heartbeats.
+ * reads messages from the endless response. Log entries and forwarded proposals have a stream of their own, so that
+ * they don't delay heartbeats and their responses. etcd sends proposals on the other stream, but accepts them on both.
  *
  * <pre>
  *   messages in   PeerStreamReader, one for each stream type  ---> DeferredInbox
@@ -164,7 +166,8 @@ public final class PeerConnections {
     }
 
     private @Nullable PeerStreamWriter writerFor(RaftMessage message) {
-        PeerStreamWriter appends = message instanceof Append ? writer(StreamType.APPEND) : null;
+        boolean hasEntries = message instanceof Append || message instanceof Forward;
+        PeerStreamWriter appends = hasEntries ? writer(StreamType.APPEND) : null;
         return appends != null ? appends : writer(StreamType.MESSAGE);
     }
 

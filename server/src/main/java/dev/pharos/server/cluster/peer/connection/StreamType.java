@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /** The two kinds of streams between members. */
 public enum StreamType {
-    /** Log entries, in a compact encoding that mostly omits their term and index. */
+    /** Log entries, in a compact encoding that mostly omits their term and index, and forwarded proposals. */
     APPEND("msgapp"),
     /** All other Raft messages. */
     MESSAGE("message");
