@@ -30,14 +30,11 @@ final class HonestClient implements AutoCloseable {
 
     private static final long PAUSE_NANOS = 2_000_000;
 
-    /** A shared machine may stall for several seconds. A server that starves a client does so for longer. */
-    private static final Duration LONGEST_STALL = Duration.ofSeconds(15);
-
     /**
-     * A new connection also waits until the server has accepted and served the attackers that connected before it. The
-     * limit must stay below the 30 seconds after which the server drops slow attackers, which would end a starvation.
+     * A shared machine may stall for several seconds. A server that starves a client does so for longer. The limit must
+     * stay below the 30 seconds after which the server drops slow attackers, which would end a starvation.
      */
-    private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(25);
+    private static final Duration LONGEST_STALL = Duration.ofSeconds(15);
 
     private static final String KEY = "honest";
 
@@ -75,19 +72,18 @@ final class HonestClient implements AutoCloseable {
     private void run() {
         while (!isOver) {
             count++;
-            timed("put", LONGEST_STALL, this::put);
-            timed("get", LONGEST_STALL, this::get);
-            timed("get what is large", LONGEST_STALL, this::getLarge);
+            timed("put", this::put);
+            timed("get", this::get);
+            timed("get what is large", this::getLarge);
             timed(
                     "get over HTTP",
-                    CONNECTION_TIMEOUT,
                     () -> page(ports.client(), "POST /v3/kv/range", "{\"key\":\"aG9uZXN0\"}", "\"kvs\""));
-            timed("members", CONNECTION_TIMEOUT, () -> page(ports.peer(), "GET /members", "", "peerURLs"));
+            timed("members", () -> page(ports.peer(), "GET /members", "", "peerURLs"));
             LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 
-    private void timed(String what, Duration limit, Request request) {
+    private void timed(String what, Request request) {
         long begun = System.nanoTime();
         String failure = "";
         try {
@@ -96,7 +92,7 @@ final class HonestClient implements AutoCloseable {
             failure = what + ": " + rejected;
         }
         long took = System.nanoTime() - begun;
-        if (failure.isEmpty() && took >= limit.toNanos()) {
+        if (failure.isEmpty() && took >= LONGEST_STALL.toNanos()) {
             failure = what + ": took " + Duration.ofNanos(took);
         }
         synchronized (this) {
@@ -152,7 +148,7 @@ final class HonestClient implements AutoCloseable {
 
     private static void page(int port, String request, String body, String expected) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout((int) CONNECTION_TIMEOUT.toMillis());
+            socket.setSoTimeout((int) LONGEST_STALL.toMillis());
             String whole = request + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: "
                     + body.length() + "\r\n\r\n" + body;
             socket.getOutputStream().write(whole.getBytes(StandardCharsets.US_ASCII));
@@ -182,7 +178,7 @@ final class HonestClient implements AutoCloseable {
 
     /** Waits until {@link #answers} has reached a number, but at most as long as one request may take. */
     synchronized void awaitAnswers(int count) throws InterruptedException {
-        long deadline = System.nanoTime() + CONNECTION_TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + LONGEST_STALL.toNanos();
         while (nanos.size() < count && deadline - System.nanoTime() > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
         }
