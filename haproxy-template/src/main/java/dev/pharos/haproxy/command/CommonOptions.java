@@ -103,7 +103,9 @@ final class CommonOptions {
         AtomicFileWriter.read(files.state().options())
                 .map(json -> new Gson().fromJson(json, Rendering.class))
                 .ifPresent(saved -> {
-                    files.templates = isMissing.test("--template") ? saved.templates() : files.templates;
+                    if (isMissing.test("--template")) {
+                        files.restoreTemplates(saved.templates());
+                    }
                     files.set = isMissing.test("--set") ? saved.set() : files.set;
                     files.rawServices =
                             isMissing.test("--allow-raw-settings") ? saved.rawServices() : files.rawServices;

@@ -128,6 +128,14 @@ final class FileOptions {
                 templates(), options, System.getenv(), new InputFilter(Set.copyOf(rawServices), rawKeyPrefixes));
     }
 
+    /** Uses the templates of an earlier run. {@code --config} still determines the first file. */
+    void restoreTemplates(List<String> saved) {
+        templates = new ArrayList<>(saved);
+        if (config != null) {
+            templates.set(0, templates().get(0).name() + ":" + config());
+        }
+    }
+
     List<Template> templates() {
         if (templates.isEmpty()) {
             return List.of(new Template(Template.BUILT_IN + "haproxy.cfg", config()));

@@ -8,7 +8,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,18 +42,43 @@ final class HaproxyTemplateCommandsTest {
                 Client client = Client.connect(cluster.endpoint())) {
             client.kv().put("edge/orders/instances/a", "{host:'10.0.0.1',ports:{http:80},tags:['two words']}");
             client.kv().put("edge/orders/settings", "{balanse:'first'}");
-            StringWriter output = new StringWriter();
-            PrintWriter out = new PrintWriter(output, true);
 
-            for (String line : List.of(
+            String output = executeAll(
+                    cluster,
+                    home,
                     "run --once --check=true --reload=true --registry-prefix=edge --set word=hello --template "
                             + template,
-                    "explain orders")) {
-                HaproxyTemplateCommands.execute(
-                        (line + " --endpoints=" + cluster.endpoint() + " --home=" + home).split(" "), out, out);
-            }
+                    "explain orders");
 
-            assertThat(output.toString()).contains("hello orders", "did you mean balance?", "not one word: two words");
+            assertThat(output).contains("hello orders", "did you mean balance?", "not one word: two words");
         }
+    }
+
+    @Test
+    void explain_prefers_its_own_options_to_those_of_the_last_run(@TempDir Path home) throws Exception {
+        Path template = Files.writeString(
+                home.resolve("template"), "{% for s in services() %}{{ options.state }}\n{% endfor %}");
+        try (LocalCluster cluster = LocalCluster.start(home.resolve("server"));
+                Client client = Client.connect(cluster.endpoint())) {
+            client.kv().put("discovery/orders/instances/a", "{host:'10.0.0.1',ports:{http:80}}");
+
+            String output = executeAll(
+                    cluster,
+                    home,
+                    "run --once --check=true --reload=true --template " + template,
+                    "explain orders --config " + home.resolve("other/haproxy.cfg"));
+
+            assertThat(output).contains(home.resolve("other/haproxy.state").toString());
+        }
+    }
+
+    private static String executeAll(LocalCluster cluster, Path home, String... lines) {
+        StringWriter output = new StringWriter();
+        PrintWriter out = new PrintWriter(output, true);
+        for (String line : lines) {
+            HaproxyTemplateCommands.execute(
+                    (line + " --endpoints=" + cluster.endpoint() + " --home=" + home).split(" "), out, out);
+        }
+        return output.toString();
     }
 }
