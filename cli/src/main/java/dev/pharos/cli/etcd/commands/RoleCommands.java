@@ -106,7 +106,17 @@ public final class RoleCommands {
         Permission wanted = grant.getPerm();
         AuthRoleGetRequest query =
                 AuthRoleGetRequest.newBuilder().setRole(grant.getName()).build();
-        command.await(command.rpc().auth().role(query, command.unlimited())).getPermList().stream()
+        List<Permission> permissions;
+        try {
+            permissions = command.await(command.rpc().auth().role(query, command.timeout()))
+                    .getPermList();
+        } catch (ExitException unreadable) {
+            // The grant was applied, so the command has succeeded.
+            command.printDiagnostic("Warning: cannot check whether the role still has an earlier permission for these"
+                    + " keys. To see its permissions, run role get.");
+            return;
+        }
+        permissions.stream()
                 .filter(other -> other.getKey().equals(wanted.getKey())
                         && other.getRangeEnd().equals(wanted.getRangeEnd())
                         && other.getPermType() != wanted.getPermType())
