@@ -5,6 +5,7 @@ import dev.pharos.raft.simulation.SimCommand.Kind;
 import dev.pharos.testkit.history.HistoryRecorder;
 import dev.pharos.testkit.history.OperationHistory;
 import dev.pharos.testkit.history.PendingOperation;
+import dev.pharos.testkit.linearizability.models.Binding;
 import dev.pharos.testkit.linearizability.models.MapInput;
 import dev.pharos.testkit.linearizability.models.MapOutput;
 import java.util.HashMap;
@@ -176,11 +177,11 @@ final class Clients {
 
     private void remember(MapInput<Integer, Long> input, MapOutput<Integer, Long> output) {
         for (Integer key : new HashSet<>(input.keys())) {
-            Optional<Long> seen = output.observed(key).flatMap(MapInput.Binding::value);
+            Optional<Long> seen = output.observed(key).flatMap(Binding::value);
             if (seen.isPresent()) {
                 lastSeen.put(key, seen.get());
             } else {
-                input.installs().flatMap(MapInput.Binding::value).ifPresent(value -> lastSeen.put(key, value));
+                input.installs().flatMap(Binding::value).ifPresent(value -> lastSeen.put(key, value));
             }
         }
     }

@@ -7,6 +7,7 @@ import dev.pharos.server.chaos.ClientOperationResult.Effect;
 import dev.pharos.testkit.history.HistoryRecorder;
 import dev.pharos.testkit.history.OperationHistory;
 import dev.pharos.testkit.history.PendingOperation;
+import dev.pharos.testkit.linearizability.models.Binding;
 import dev.pharos.testkit.linearizability.models.MapInput;
 import dev.pharos.testkit.linearizability.models.MapInput.CompareAndSet;
 import dev.pharos.testkit.linearizability.models.MapInput.Delete;
@@ -241,7 +242,7 @@ final class RecordingClient implements Runnable {
     private void remember(MapInput<String, String> input, ClientOperationResult operationResult) {
         String key = input.keys().iterator().next();
         if (operationResult.changed()) {
-            String value = input.installs().flatMap(MapInput.Binding::value).orElse(null);
+            String value = input.installs().flatMap(Binding::value).orElse(null);
             records.acknowledge(key, value, operationResult.revision());
             lastSeen.put(key, value);
         } else if (operationResult.output() instanceof Observed<String, String> found) {

@@ -29,9 +29,6 @@ public sealed interface MapInput<K, V> {
     /** The bindings that the operation observed. If its outcome is unknown, the bindings that its effect depends on. */
     List<Binding<K, V>> sees(Optional<MapOutput<K, V>> output);
 
-    /** A key with its value, or without a value if the map doesn't contain the key. */
-    record Binding<K, V>(K key, Optional<V> value) {}
-
     /** Reads the value of a key. */
     record Get<K, V>(K key) implements MapInput<K, V> {
         @Override

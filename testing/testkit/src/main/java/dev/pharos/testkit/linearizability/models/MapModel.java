@@ -3,7 +3,6 @@ package dev.pharos.testkit.linearizability.models;
 import dev.pharos.testkit.history.OperationHistory;
 import dev.pharos.testkit.history.RecordedOperation;
 import dev.pharos.testkit.linearizability.SequentialModel;
-import dev.pharos.testkit.linearizability.models.MapInput.Binding;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package dev.pharos.testkit.linearizability.models;
 
-import dev.pharos.testkit.linearizability.models.MapInput.Binding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
