@@ -2,6 +2,7 @@ package dev.pharos.recipes.queue;
 
 import static dev.pharos.wire.internal.DetachedFutures.detach;
 
+import com.google.common.base.Ascii;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
@@ -35,6 +36,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * {@link dev.pharos.client.model.CallFailedException} if there is no response. This class is thread-safe.
  */
 public final class ClaimedItem implements AutoCloseable {
+    /** A reason may quote a whole payload, and the size limit of a request must not keep an item in the queue. */
+    private static final int MAX_REASON_CHARS = 2_000;
+
     private static final System.Logger LOG = System.getLogger(ClaimedItem.class.getName());
     private static final int MAX_DOUBLINGS = 12;
 
@@ -183,7 +187,7 @@ public final class ClaimedItem implements AutoCloseable {
      * Reports a failed attempt. The item becomes available again after the retry delay of the queue. If the item has
      * reached the maximum number of attempts, it moves to the dead-letter queue instead.
      *
-     * @param reason a human-readable reason, which is stored with the dead letter
+     * @param reason a human-readable reason, whose first 2,000 characters are stored with the dead letter
      */
     public void fail(String reason) {
         Futures.await(failAsync(reason));
@@ -197,7 +201,7 @@ public final class ClaimedItem implements AutoCloseable {
                     Delete.key(keys.itemKey(id)),
                     Delete.key(keys.attemptsKey(id)),
                     put(keys.deadKey(id)),
-                    Put.of(keys.reasonKey(id), reason));
+                    Put.of(keys.reasonKey(id), Ascii.truncate(reason, MAX_REASON_CHARS, "...")));
             return ignoringLoss(context.dispatch(endClaim(move))
                     .thenRun(() -> LOG.log(
                             System.Logger.Level.ERROR,

@@ -100,6 +100,16 @@ final class ClaimedItemTest extends SharedServerTestBase {
     }
 
     @Test
+    void a_reason_that_exceeds_the_size_of_a_request_does_not_prevent_a_dead_letter() throws InterruptedException {
+        queue.add("a");
+        take().fail("once");
+        take().fail("cannot parse " + "x".repeat(1_600_000));
+        assertThat(queue.deadLetters().list(10).get(0).reason())
+                .startsWith("cannot parse")
+                .hasSize(2_000);
+    }
+
+    @Test
     void an_item_whose_consumers_die_becomes_a_dead_letter() throws InterruptedException {
         queue.add("poison");
         for (int i = 0; i < 2; i++) {
