@@ -18,12 +18,15 @@ import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.stm.Stm;
 import dev.pharos.recipes.topic.Topic;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Provides the recipes of an application, or of a {@linkplain Pharos#shared share}, by name. The same name in the same
  * scope means the same recipe in every process. This class is thread-safe, and its methods do not block.
  */
 public sealed class RecipeScope permits Pharos {
+    private static final Pattern RESERVED_SEGMENT = Pattern.compile("/[a-z](/|$)");
+
     private final String prefix;
     private final Client client;
     private final Supplier<Session> session;
@@ -60,6 +63,16 @@ public sealed class RecipeScope permits Pharos {
         return prefix + kind + "/" + name;
     }
 
+    /** The queue {@code work} would deliver the keys of a queue {@code work/i} as its own items. */
+    private String keyOfUnnested(String kind, String name) {
+        if (RESERVED_SEGMENT.matcher(name).find()) {
+            throw new IllegalArgumentException("the name " + name + " contains a single letter after a slash, which is"
+                    + " reserved for the keys of other " + kind
+                    + "; use a longer word, or a hyphen instead of the slash");
+        }
+        return keyOf(kind, name);
+    }
+
     /** Returns a lock. */
     public DistributedLock lock(String name) {
         return DistributedLock.of(session(), keyOf("locks", name));
@@ -85,14 +98,14 @@ public sealed class RecipeScope permits Pharos {
         return queue(name, QueueOptions.defaults());
     }
 
-    /** Returns a work queue. */
+    /** Returns a work queue. In the names of queues and topics, a part after a slash must not be a single letter. */
     public WorkQueue queue(String name, QueueOptions options) {
-        return WorkQueue.of(session(), keyOf("queues", name), options);
+        return WorkQueue.of(session(), keyOfUnnested("queues", name), options);
     }
 
     /** Returns a topic. Pass the {@link #session} to subscribe as a member of a group. */
     public Topic topic(String name) {
-        return Topic.of(client, keyOf("topics", name));
+        return Topic.of(client, keyOfUnnested("topics", name));
     }
 
     /** Returns a counter. */
