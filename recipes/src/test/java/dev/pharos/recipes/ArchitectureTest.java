@@ -13,13 +13,13 @@ final class ArchitectureTest {
             .allow(PackageMap.ENTRANCE)
             .allow("internal.retry", PackageMap.ENTRANCE)
             .allow("session", "internal.retry")
-            .allow("internal.config", "cache", "session", "internal.telemetry")
-            .allow("config", "internal.config")
+            .allow("internal.config", PackageMap.ENTRANCE, "cache", "session", "internal.telemetry")
+            .allow("config", PackageMap.ENTRANCE, "internal.config")
             .allow("internal.contention", "internal.retry", "session")
             .allow("stm", PackageMap.ENTRANCE, "internal.retry", "internal.contention")
             .allow("atomic", PackageMap.ENTRANCE, "internal.retry", "internal.contention")
             .allow("barrier", "internal.retry", "session", "atomic")
-            .allow("lock", "internal.telemetry", "session", "internal.contention")
+            .allow("lock", PackageMap.ENTRANCE, "internal.telemetry", "session", "internal.contention")
             .allow("election", "internal.telemetry", "internal.retry", "session", "atomic", "internal.contention")
             .allow(
                     "queue",

@@ -14,6 +14,7 @@ import dev.pharos.cli.frame.ShellCompletion;
 import dev.pharos.cli.frame.ShellCompletion.CompletionNode;
 import dev.pharos.cli.frame.ShellCompletion.CompletionNode.Choice;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.PharosException;
 import dev.pharos.formats.registry.MalformedValueException;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.datadir.DataDir;
@@ -157,7 +158,8 @@ public final class PharosProgram extends CommandLineProgram {
                             + (hint.isEmpty() ? "" : "\n" + hint)));
         }
         String message = ByteText.ofUnicode(TerminalText.lines(String.valueOf(failure.getMessage())));
-        if (failure instanceof IllegalArgumentException
+        if (failure instanceof PharosException
+                || failure instanceof IllegalArgumentException
                 || failure instanceof IllegalStateException
                 || failure instanceof UnusableDataDirException
                 || failure instanceof MalformedValueException) {

@@ -3,6 +3,7 @@ package dev.pharos.recipes.atomic;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.recipes.InvalidValueException;
 import dev.pharos.wire.value.Bytes;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
@@ -41,7 +42,7 @@ public final class DistributedAtomicLong {
         try {
             return Long.parseLong(bytes.toUtf8());
         } catch (NumberFormatException invalid) {
-            throw new IllegalStateException(key + " is not a counter; its value is " + bytes, invalid);
+            throw new InvalidValueException(key + " is not a counter; its value is " + bytes, invalid);
         }
     }
 

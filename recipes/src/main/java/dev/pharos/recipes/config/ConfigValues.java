@@ -2,7 +2,7 @@ package dev.pharos.recipes.config;
 
 import dev.pharos.formats.internal.config.ConfigEntry;
 import dev.pharos.formats.internal.config.ConfigFormat;
-import dev.pharos.formats.internal.config.InvalidConfigException;
+import dev.pharos.recipes.InvalidValueException;
 import dev.pharos.recipes.internal.config.ConfigScope;
 import dev.pharos.wire.internal.GoDuration;
 import java.time.Duration;
@@ -19,10 +19,11 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The immutable properties of a configuration, with names such as {@code db.pool.size}. If a value has the wrong type,
- * the getter throws an {@link IllegalArgumentException} that names the key.
+ * the getter throws an {@link InvalidValueException} that names the key.
  */
 public final class ConfigValues {
     private static final Pattern GROUP = Pattern.compile("\\(([^()]*)\\)");
@@ -88,10 +89,9 @@ public final class ConfigValues {
         return Collections.unmodifiableMap(values);
     }
 
-    /** Returns a required property. Throws an {@code IllegalArgumentException} if the property is not set. */
+    /** Returns a required property. Throws an {@link InvalidValueException} if the property is not set. */
     public String getString(String name) {
-        return get(name, text -> text)
-                .orElseThrow(() -> new InvalidConfigException(name, "this required property is not set", null));
+        return get(name, text -> text).orElseThrow(() -> invalid(name, "this required property is not set", null));
     }
 
     public String getString(String name, String fallback) {
@@ -146,8 +146,7 @@ public final class ConfigValues {
         try {
             return Optional.ofNullable(values.get(name)).map(parser);
         } catch (RuntimeException wrong) {
-            throw new InvalidConfigException(
-                    keys.getOrDefault(name, name), name + " is invalid: " + wrong.getMessage(), wrong);
+            throw invalid(name, name + " is invalid: " + wrong.getMessage(), wrong);
         }
     }
 
@@ -155,7 +154,11 @@ public final class ConfigValues {
         try {
             return Optional.ofNullable(values.get(name)).map(String::strip).map(parser);
         } catch (RuntimeException wrong) {
-            throw new InvalidConfigException(keys.getOrDefault(name, name), name + " must be " + type, wrong);
+            throw invalid(name, name + " must be " + type, wrong);
         }
+    }
+
+    private InvalidValueException invalid(String name, String reason, @Nullable Throwable cause) {
+        return new InvalidValueException(keys.getOrDefault(name, name) + ": " + reason, cause);
     }
 }

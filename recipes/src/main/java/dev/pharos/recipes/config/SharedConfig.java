@@ -5,6 +5,7 @@ import dev.pharos.client.model.Subscription;
 import dev.pharos.formats.internal.config.ConfigEntry;
 import dev.pharos.formats.internal.config.ConfigKeys;
 import dev.pharos.formats.internal.config.InvalidConfigException;
+import dev.pharos.recipes.InvalidValueException;
 import dev.pharos.recipes.internal.config.ConfigFollower;
 import dev.pharos.recipes.internal.config.ConfigScope;
 import dev.pharos.recipes.internal.config.DiskCache;
@@ -65,7 +66,7 @@ public final class SharedConfig<T> implements AutoCloseable {
      *
      * @param binder builds the value from the properties, or throws to reject them. It should have no side effects
      * @throws dev.pharos.client.model.CallFailedException if the cluster can't be read, and there is no local copy
-     * @throws IllegalArgumentException if the configuration is invalid, and there is no local copy
+     * @throws InvalidValueException if the configuration is invalid, and there is no local copy
      */
     public static <T> SharedConfig<T> open(
             Client client, String application, ConfigOptions options, Function<ConfigValues, T> binder) {
@@ -102,17 +103,20 @@ public final class SharedConfig<T> implements AutoCloseable {
             return config;
         } catch (RuntimeException failure) {
             follower.close();
-            throw failure;
+            throw failure instanceof InvalidConfigException
+                    ? new InvalidValueException(String.valueOf(failure.getMessage()), failure.getCause())
+                    : failure;
         }
     }
 
     private static <T> T bind(Function<ConfigValues, T> binder, ConfigValues values, Set<String> keys) {
         try {
             return Objects.requireNonNull(binder.apply(values), "the binder returned null");
-        } catch (InvalidConfigException explained) {
+        } catch (InvalidValueException explained) {
             throw explained;
         } catch (RuntimeException failure) {
-            throw new InvalidConfigException(String.join(", ", keys), failure.toString(), failure);
+            throw new InvalidConfigException(
+                    keys.isEmpty() ? "the empty configuration" : String.join(", ", keys), failure.toString(), failure);
         }
     }
 

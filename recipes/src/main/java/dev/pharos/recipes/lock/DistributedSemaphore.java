@@ -7,6 +7,7 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchOptions;
+import dev.pharos.recipes.InvalidValueException;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.QueuePosition;
 import dev.pharos.recipes.internal.contention.QueuePosition.Blocker;
@@ -136,7 +137,7 @@ public final class DistributedSemaphore {
         try {
             return Integer.parseInt(end < 0 ? value : value.substring(0, end));
         } catch (NumberFormatException wrong) {
-            throw new IllegalStateException(
+            throw new InvalidValueException(
                     "the key " + pair.key() + " does not contain a number of permits: " + value, wrong);
         }
     }

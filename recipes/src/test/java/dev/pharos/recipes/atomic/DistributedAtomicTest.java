@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.recipes.InvalidValueException;
 import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
@@ -110,7 +111,7 @@ final class DistributedAtomicTest extends SharedServerTestBase {
     void a_value_that_is_not_a_number_is_not_changed() {
         client.kv().put("n", "seven");
         assertThatThrownBy(() -> DistributedAtomicLong.of(client, "n").increment())
-                .isInstanceOf(IllegalStateException.class)
+                .isInstanceOf(InvalidValueException.class)
                 .hasMessageContaining("seven");
         assertThat(stored("n")).isEqualTo("seven");
     }

@@ -7,6 +7,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.recipes.InvalidValueException;
 import dev.pharos.recipes.OwnServerTestBase;
 import dev.pharos.testkit.await.Await;
 import java.io.IOException;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 final class SharedConfigTest extends OwnServerTestBase {
@@ -54,6 +57,16 @@ final class SharedConfigTest extends OwnServerTestBase {
                     files.filter(each -> !each.toString().endsWith(".new")).findFirst();
             return file.isEmpty() ? "" : Files.readString(file.get());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"days: many", "days: [1"})
+    void an_invalid_configuration_without_a_copy_cannot_be_opened(String file) {
+        root.kv().put("config/orders/application.yml", file);
+
+        assertThatThrownBy(() -> open(client))
+                .isInstanceOf(InvalidValueException.class)
+                .hasMessageStartingWith("config/orders/application.yml: ");
     }
 
     @Test

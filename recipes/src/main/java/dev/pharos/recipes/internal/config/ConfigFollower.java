@@ -19,6 +19,7 @@ import dev.pharos.formats.internal.config.ConfigQuestion;
 import dev.pharos.formats.internal.config.ConfigReport;
 import dev.pharos.formats.internal.config.ConfigVersion;
 import dev.pharos.formats.internal.config.InvalidConfigException;
+import dev.pharos.recipes.InvalidValueException;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
 import dev.pharos.recipes.internal.telemetry.LocalProcess;
@@ -143,7 +144,8 @@ public final class ConfigFollower implements AutoCloseable {
      * even if this fails.
      *
      * @param timeout how long to retry while servers neither respond nor refuse the connection
-     * @param check throws an {@link InvalidConfigException} for files that the application can't use
+     * @param check throws an {@link InvalidConfigException} or an {@link InvalidValueException} for files that the
+     *     application can't use
      * @param warnings receives a message with the reason if the copy is used
      * @throws CallFailedException if the cluster rejects the read, or is unreachable and there is no copy
      */
@@ -169,7 +171,7 @@ public final class ConfigFollower implements AutoCloseable {
             fallback.ifPresent(kept -> requireNotRejected(kept, added, files));
             check.accept(files);
             add(files, view.revision());
-        } catch (CallFailedException | InvalidConfigException failure) {
+        } catch (CallFailedException | InvalidConfigException | InvalidValueException failure) {
             if (fallback.isEmpty() || (failure instanceof CallFailedException call && !call.isTransient())) {
                 throw failure;
             }
@@ -429,7 +431,7 @@ public final class ConfigFollower implements AutoCloseable {
             return true;
         } catch (Throwable failure) {
             // Includes linkage errors, which would otherwise be lost in a future that is never read.
-            boolean isExplained = failure instanceof InvalidConfigException;
+            boolean isExplained = failure instanceof InvalidConfigException || failure instanceof InvalidValueException;
             problem = isExplained ? String.valueOf(failure.getMessage()) : String.join(", ", changed) + ": " + failure;
             LOG.log(
                     ERROR,
