@@ -269,7 +269,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         Subscription unused = catalog.addListener(update -> acks.onChange(
                 prefix,
                 update.before().getOrDefault(service, ServiceSnapshot.EMPTY),
-                update.after().getOrDefault(service, ServiceSnapshot.EMPTY)));
+                update.after().getOrDefault(service, ServiceSnapshot.EMPTY.withRevision(update.revision()))));
         return () -> acks.remove(prefix);
     }
 

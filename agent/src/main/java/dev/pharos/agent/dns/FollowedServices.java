@@ -378,7 +378,10 @@ public final class FollowedServices implements AutoCloseable {
 
         private static CatalogUpdate merge(CatalogUpdate earlier, CatalogUpdate later) {
             return new CatalogUpdate(
-                    earlier.before(), later.after(), Set.copyOf(Sets.union(earlier.changed(), later.changed())));
+                    earlier.before(),
+                    later.after(),
+                    Set.copyOf(Sets.union(earlier.changed(), later.changed())),
+                    later.revision());
         }
 
         private void onUpdate(CatalogUpdate update) {

@@ -141,6 +141,11 @@ final class SelfPreservation {
         }
     }
 
+    /** Records that an override was written for an instance that is not registered. */
+    void onAbsentOverride(long revision) {
+        snapshot = InternalSnapshots.withAbsentOverride(snapshot, revision);
+    }
+
     /** Sets the TTL of the instances' leases: the longer it is, the further apart the leases expire. */
     void setLeaseTtl(Duration ttl) {
         spreadNanos = ttl.toNanos() / RENEWALS_PER_TTL;

@@ -395,7 +395,8 @@ public final class ServiceCatalog implements AutoCloseable {
      * call at a time.
      */
     public synchronized Subscription addListener(Consumer<CatalogUpdate> listener) {
-        CatalogUpdate first = new CatalogUpdate(Map.of(), services, services.keySet());
+        CatalogUpdate first = new CatalogUpdate(
+                Map.of(), services, services.keySet(), revealed.isDone() && cache.isReady() ? applied.revision() : 0);
         callbacks.execute(() -> listener.accept(first));
         listeners.add(listener);
         return () -> listeners.remove(listener);
@@ -457,8 +458,12 @@ public final class ServiceCatalog implements AutoCloseable {
             case OVERRIDE -> {
                 ParsedKey own = new ParsedKey(key.service(), KeyType.INSTANCE, key.id());
                 Optional<KeyValue> registered = keySpace.find(own, registry);
+                Optional<ServiceInstance> instance = keySpace.decodeInstance(own, registered, registry);
                 if (registered.isPresent()) {
-                    updateInstance(own, keySpace.decodeInstance(own, registered, registry), false);
+                    updateInstance(own, instance, false);
+                }
+                if (instance.isEmpty()) {
+                    pair.ifPresent(override -> preservation.onAbsentOverride(override.modRevision()));
                 }
             }
             case SETTINGS -> preservation.applySettings(keySpace.decodeSettings(key, pair));
@@ -513,7 +518,7 @@ public final class ServiceCatalog implements AutoCloseable {
             }
         }
         if (!changed.isEmpty()) {
-            CatalogUpdate update = new CatalogUpdate(services, next, changed);
+            CatalogUpdate update = new CatalogUpdate(services, next, changed, applied.revision());
             services = next;
             listeners.forEach(listener -> callbacks.execute(() -> listener.accept(update)));
         }

@@ -15,6 +15,7 @@ import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.discovery.model.InternalSnapshots;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.formats.internal.ConsumerAck;
@@ -135,13 +136,14 @@ public final class ConsumerAckReporter implements AutoCloseable {
     }
 
     /**
-     * Acknowledges a change if it concerns a draining instance, if it removes a preserved one, or if self-preservation
-     * has started or ended.
+     * Acknowledges a change if it concerns a draining instance or overrides one that is not registered, or if
+     * self-preservation has started or ended. A service without instances has no record of overrides, so each of its
+     * changes is acknowledged.
      */
     public void onChange(String prefix, ServiceSnapshot before, ServiceSnapshot after) {
         if (after.draining().stream().anyMatch(id -> wasWritten(id, before, after))
-                || removesPreserved(before, after)
-                || removesPreserved(before.withoutFailover(), after.withoutFailover())
+                || absentOverrideRevision(before) != absentOverrideRevision(after)
+                || after.isEmpty()
                 || isPreserving(before) != isPreserving(after)) {
             execute(() -> {
                 ConsumerAck ack = ackOf(after);
@@ -173,8 +175,8 @@ public final class ConsumerAckReporter implements AutoCloseable {
                 || !snapshot.withoutFailover().preserved().isEmpty();
     }
 
-    private static boolean removesPreserved(ServiceSnapshot before, ServiceSnapshot after) {
-        return before.preserved().stream().anyMatch(id -> after.find(id).isEmpty());
+    private static long absentOverrideRevision(ServiceSnapshot snapshot) {
+        return InternalSnapshots.absentOverrideRevision(snapshot.withoutFailover());
     }
 
     public void remove(String prefix) {

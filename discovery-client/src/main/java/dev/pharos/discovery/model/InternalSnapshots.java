@@ -27,6 +27,14 @@ public final class InternalSnapshots {
         return snapshot.withTruncated(lacksRecords);
     }
 
+    public static ServiceSnapshot withAbsentOverride(ServiceSnapshot snapshot, long revision) {
+        return snapshot.withAbsentOverride(revision);
+    }
+
+    public static long absentOverrideRevision(ServiceSnapshot snapshot) {
+        return snapshot.absentOverrideRevision();
+    }
+
     public static Collection<ServiceInstance> standby(ServiceSnapshot snapshot) {
         return snapshot.standby();
     }

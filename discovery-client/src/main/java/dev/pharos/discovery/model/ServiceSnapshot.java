@@ -21,7 +21,7 @@ import org.pcollections.TreePMap;
 public final class ServiceSnapshot {
     /** The snapshot of an unknown service. */
     public static final ServiceSnapshot EMPTY = new ServiceSnapshot(
-            0, TreePMap.empty(), HashTreePSet.empty(), HashTreePSet.empty(), ServiceSettings.EMPTY, null, false);
+            0, TreePMap.empty(), HashTreePSet.empty(), HashTreePSet.empty(), ServiceSettings.EMPTY, null, false, 0);
 
     private final long revision;
     private final TreePMap<String, ServiceInstance> byId;
@@ -30,6 +30,7 @@ public final class ServiceSnapshot {
     private final ServiceSettings settings;
     private final @Nullable Sites sites;
     private final boolean isTruncated;
+    private final long absentOverrideRevision;
 
     private record Sites(List<SiteShare> shares, ServiceSnapshot stored, Collection<ServiceInstance> standby) {}
 
@@ -43,8 +44,10 @@ public final class ServiceSnapshot {
             MapPSet<String> draining,
             ServiceSettings settings,
             @Nullable Sites sites,
-            boolean isTruncated) {
+            boolean isTruncated,
+            long absentOverrideRevision) {
         this.isTruncated = isTruncated;
+        this.absentOverrideRevision = absentOverrideRevision;
         this.revision = revision;
         this.byId = byId;
         this.preserved = preserved;
@@ -55,7 +58,8 @@ public final class ServiceSnapshot {
 
     /** Returns this snapshot with another revision. */
     public ServiceSnapshot withRevision(long newRevision) {
-        return new ServiceSnapshot(newRevision, byId, preserved, draining, settings, sites, isTruncated);
+        return new ServiceSnapshot(
+                newRevision, byId, preserved, draining, settings, sites, isTruncated, absentOverrideRevision);
     }
 
     /** Returns a copy of this snapshot in which the instance is added or replaced. */
@@ -64,16 +68,31 @@ public final class ServiceSnapshot {
         MapPSet<String> nowDraining =
                 instance.status() == InstanceStatus.DRAINING ? draining.plus(id) : draining.minus(id);
         return new ServiceSnapshot(
-                revision, byId.plus(id, instance), preserved.minus(id), nowDraining, settings, sites, isTruncated);
+                revision,
+                byId.plus(id, instance),
+                preserved.minus(id),
+                nowDraining,
+                settings,
+                sites,
+                isTruncated,
+                absentOverrideRevision);
     }
 
     public ServiceSnapshot with(ServiceSettings others) {
-        return new ServiceSnapshot(revision, byId, preserved, draining, others, sites, isTruncated);
+        return new ServiceSnapshot(
+                revision, byId, preserved, draining, others, sites, isTruncated, absentOverrideRevision);
     }
 
     public ServiceSnapshot without(String id) {
         return new ServiceSnapshot(
-                revision, byId.minus(id), preserved.minus(id), draining.minus(id), settings, sites, isTruncated);
+                revision,
+                byId.minus(id),
+                preserved.minus(id),
+                draining.minus(id),
+                settings,
+                sites,
+                isTruncated,
+                absentOverrideRevision);
     }
 
     /**
@@ -87,18 +106,39 @@ public final class ServiceSnapshot {
                 draining,
                 settings,
                 sites,
-                isTruncated);
+                isTruncated,
+                absentOverrideRevision);
     }
 
     /** Returns this snapshot as the result of dividing the calls among sites. */
     ServiceSnapshot withSites(List<SiteShare> shares, ServiceSnapshot stored, Collection<ServiceInstance> standby) {
         return new ServiceSnapshot(
-                revision, byId, preserved, draining, settings, new Sites(shares, stored, standby), isTruncated);
+                revision,
+                byId,
+                preserved,
+                draining,
+                settings,
+                new Sites(shares, stored, standby),
+                isTruncated,
+                absentOverrideRevision);
     }
 
     /** Returns this snapshot with another result of {@link #isTruncated}. */
     ServiceSnapshot withTruncated(boolean lacksRecords) {
-        return new ServiceSnapshot(revision, byId, preserved, draining, settings, sites, lacksRecords);
+        return new ServiceSnapshot(
+                revision, byId, preserved, draining, settings, sites, lacksRecords, absentOverrideRevision);
+    }
+
+    ServiceSnapshot withAbsentOverride(long overrideRevision) {
+        return new ServiceSnapshot(revision, byId, preserved, draining, settings, sites, isTruncated, overrideRevision);
+    }
+
+    /**
+     * Returns the revision of the latest override of an instance that is not registered, or 0. Such an override need
+     * not change the instances here, but its writer waits for all consumers, because some may preserve the instance.
+     */
+    long absentOverrideRevision() {
+        return absentOverrideRevision;
     }
 
     /**
