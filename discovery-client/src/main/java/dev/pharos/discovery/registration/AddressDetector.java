@@ -52,8 +52,13 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
      * @param host always set
      * @param port empty if the request has ports, or none was detected
      * @param problem why clients can't reach this process there; empty if they can, as far as is known
+     * @param isNetworkDown whether the host is only a placeholder, because this machine has no address yet
      */
-    record DetectedAddress(String host, Optional<Integer> port, String problem) {
+    record DetectedAddress(String host, Optional<Integer> port, String problem, boolean isNetworkDown) {
+        DetectedAddress(String host, Optional<Integer> port, String problem) {
+            this(host, port, problem, false);
+        }
+
         DetectedAddress(String host, String problem) {
             this(host, Optional.empty(), problem);
         }
@@ -75,7 +80,10 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
         return address.isUnusableFor(registry)
                 ? new DetectedAddress(
                         address.host(),
-                        address.reason() + "; start the application after the network, or specify the host")
+                        Optional.empty(),
+                        address.reason()
+                                + "; the instance gets calls when the network is up, or if you specify the host",
+                        true)
                 : detect(request, address.host());
     }
 

@@ -35,6 +35,7 @@ import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.model.DiscoveryException.Reason;
 import dev.pharos.discovery.registration.AddressDetector.DetectedAddress;
 import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
+import dev.pharos.discovery.registration.RegistrationOptions.MissingPortPolicy;
 import dev.pharos.formats.internal.ConsumerAck;
 import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.DiscoveryKeys;
@@ -209,32 +210,43 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             DiscoveryMetrics metrics) {
         AddressDetector detector = AddressDetector.of(client.endpoints());
         DetectedAddress address = detector.detect(request);
-        RegistrationRequest complete = address.port()
-                .map(number -> request.withPort(RegistrationRequest.MAIN_PORT, number))
-                .orElse(request);
-        Registration registration = new Registration(client, sessions, keys, complete, address, metrics);
-        if (complete.isPortWanted()) {
+        RegistrationRequest initial = initialRequest(request, address);
+        Registration registration = new Registration(client, sessions, keys, initial, address, metrics);
+        if (initial.isPortWanted()) {
             detector.detectUntil(
-                    request, InternalClients.dispatcher(client).serialExecutor(), registration::onDetected);
+                    request,
+                    InternalClients.dispatcher(client).serialExecutor(),
+                    found -> registration.onDetected(found, request.ports()));
         }
         return registration;
     }
 
+    /** While the network is down, the ports are withheld, so that no consumer calls the placeholder for the host. */
+    private static RegistrationRequest initialRequest(RegistrationRequest request, DetectedAddress address) {
+        if (address.isNetworkDown() && !request.ports().isEmpty()) {
+            return request.withoutPorts(MissingPortPolicy.DETECT_PORT);
+        }
+        return address.port()
+                .map(number -> request.withPort(RegistrationRequest.MAIN_PORT, number))
+                .orElse(request);
+    }
+
     /** Takes the result of a detection; returns whether detection can stop. */
-    private synchronized boolean onDetected(DetectedAddress address) {
+    private synchronized boolean onDetected(DetectedAddress address, Map<String, Integer> requestedPorts) {
         if (closed || !published.isMissingPort()) {
             return true;
         }
-        if (address.port().isPresent()) {
-            update(current -> current.withAddress(
-                    address.host(),
-                    Map.of(RegistrationRequest.MAIN_PORT, address.port().get())));
+        Map<String, Integer> ports = address.port()
+                .map(number -> Map.of(RegistrationRequest.MAIN_PORT, number))
+                .orElse(address.isNetworkDown() ? Map.of() : requestedPorts);
+        if (!ports.isEmpty()) {
+            update(current -> current.withAddress(address.host(), ports));
         } else if (!published.portProblem.equals(address.problem())) {
             published.portProblem = address.problem();
             warn(address.problem());
             write();
         }
-        return address.port().isPresent();
+        return !ports.isEmpty();
     }
 
     private void warn(String problem) {

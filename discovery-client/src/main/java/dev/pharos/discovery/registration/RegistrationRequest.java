@@ -151,12 +151,16 @@ public record RegistrationRequest(
 
     /** Registers without a port, for applications that receive no calls but should be visible in the registry. */
     public RegistrationRequest withoutPort() {
+        return withoutPorts(MissingPortPolicy.NO_PORT);
+    }
+
+    RegistrationRequest withoutPorts(MissingPortPolicy policy) {
         RegistrationOptions portless = new RegistrationOptions(
                 options.ttl(),
                 options.drainTimeout(),
                 options.drainDelay(),
                 options.idConflictPolicy(),
-                MissingPortPolicy.NO_PORT,
+                policy,
                 options.checks(),
                 options.lifetime());
         return new RegistrationRequest(service, id, host, Map.of(), attributes, weight, status, portless);

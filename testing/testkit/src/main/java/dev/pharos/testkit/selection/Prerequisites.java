@@ -1,8 +1,10 @@
 package dev.pharos.testkit.selection;
 
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
@@ -50,6 +52,14 @@ public final class Prerequisites {
                 .or(() -> Optional.of(Path.of(SERVER_PROGRAMS).resolve(name)).filter(Files::isExecutable));
         require(program.isPresent(), "the program " + name);
         return program.orElseThrow();
+    }
+
+    /** Returns the beginning of a command that runs a program as root of a new network namespace without addresses. */
+    public static List<String> networkNamespace() throws IOException, InterruptedException {
+        List<String> command = List.of(program("unshare").toString(), "--map-root-user", "--net");
+        List<String> trial = Stream.concat(command.stream(), Stream.of("true")).toList();
+        require(new ProcessBuilder(trial).start().waitFor() == 0, "the permission to create a network namespace");
+        return command;
     }
 
     /**

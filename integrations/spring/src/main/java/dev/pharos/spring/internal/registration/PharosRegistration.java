@@ -4,6 +4,7 @@ import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.formats.registry.InstanceAttributes;
 import java.net.URI;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -13,11 +14,18 @@ import java.util.function.Supplier;
  */
 public final class PharosRegistration implements org.springframework.cloud.client.serviceregistry.Registration {
     private final Supplier<RegistrationRequest> request;
+    private final boolean isHostProvisional;
     private final Map<String, String> metadata = new ConcurrentHashMap<>();
 
-    /** @param request must have a host; called again at each use, because the port is known late */
-    PharosRegistration(Supplier<RegistrationRequest> request) {
+    /**
+     * Creates a description of an instance.
+     *
+     * @param request must have a host; called again at each use, because the port is known late
+     * @param isHostProvisional whether the discovery client detects the host again, and waits for the network if needed
+     */
+    PharosRegistration(Supplier<RegistrationRequest> request, boolean isHostProvisional) {
         this.request = request;
+        this.isHostProvisional = isHostProvisional;
         metadata.putAll(request.get().attributes().metadata());
     }
 
@@ -30,13 +38,21 @@ public final class PharosRegistration implements org.springframework.cloud.clien
         if (request.host().isEmpty() || request.ports().isEmpty()) {
             throw new IllegalArgumentException("an instance of " + request.service() + " requires a host and a port");
         }
-        return new PharosRegistration(() -> request);
+        return new PharosRegistration(() -> request, false);
     }
 
     RegistrationRequest toRequest() {
         RegistrationRequest current = request.get();
         InstanceAttributes given = current.attributes();
-        return current.withAttributes(new InstanceAttributes(given.zone(), given.version(), given.tags(), metadata));
+        return new RegistrationRequest(
+                current.service(),
+                current.id(),
+                isHostProvisional ? Optional.empty() : current.host(),
+                current.ports(),
+                new InstanceAttributes(given.zone(), given.version(), given.tags(), metadata),
+                current.weight(),
+                current.status(),
+                current.options());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.pharos.spring.internal.registration;
 
+import com.google.common.net.InetAddresses;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.health.HealthCheck;
 import dev.pharos.discovery.registration.RegistrationOptions.Lifetime;
@@ -26,29 +27,33 @@ public record RegistrationFactory(
         RegistrationProperties.Check check) {
     /** Chooses the host now, and the ports when they are needed. */
     public PharosRegistration toRegistration(DiscoveryClient discovery, InetUtils network) {
-        String host = host(discovery, network);
-        return new PharosRegistration(() -> request(host));
+        Optional<String> configured = configuredHost(network);
+        String host = configured.orElseGet(() -> discovery.advertisedAddress().host());
+        // Loopback is also the result of a detection while the network is down.
+        boolean isProvisional =
+                configured.isEmpty() && InetAddresses.forString(host).isLoopbackAddress();
+        return new PharosRegistration(() -> request(host), isProvisional);
     }
 
-    private String host(DiscoveryClient discovery, InetUtils network) {
+    private Optional<String> configuredHost(InetUtils network) {
         if (StringUtils.hasText(address.hostname()) && !Boolean.TRUE.equals(address.preferIpAddress())) {
-            return address.hostname();
+            return Optional.of(address.hostname());
         }
         if (StringUtils.hasText(address.ipAddress())) {
-            return address.ipAddress();
+            return Optional.of(address.ipAddress());
         }
         if (Boolean.FALSE.equals(address.preferIpAddress())) {
-            return network.findFirstNonLoopbackHostInfo().getHostname();
+            return Optional.of(network.findFirstNonLoopbackHostInfo().getHostname());
         }
         InetAddress listening = Binder.get(environment)
                 .bind("server.address", InetAddress.class)
                 .orElse(null);
         if (listening != null && !listening.isAnyLocalAddress()) {
-            return listening.getHostAddress();
+            return Optional.of(listening.getHostAddress());
         }
         return hasProperties("spring.cloud.inetutils")
-                ? network.findFirstNonLoopbackHostInfo().getIpAddress()
-                : discovery.advertisedAddress().host();
+                ? Optional.of(network.findFirstNonLoopbackHostInfo().getIpAddress())
+                : Optional.empty();
     }
 
     private RegistrationRequest request(String host) {
