@@ -3,6 +3,7 @@ package dev.pharos.agent;
 import static dev.pharos.wire.internal.DetachedFutures.repeat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Suppliers;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import dev.pharos.agent.compat.CompatibilityServer;
@@ -26,10 +27,10 @@ import dev.pharos.agent.registration.ServiceDefinition;
 import dev.pharos.agent.registration.ServiceDefinitionDirectory;
 import dev.pharos.agent.sites.ImportLink;
 import dev.pharos.client.Client;
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.registration.AdvertisedAddress;
 import dev.pharos.discovery.registration.InternalRegistrations;
 import dev.pharos.formats.registry.DiscoveryKeys;
@@ -104,7 +105,7 @@ final class NodeAgent {
         lockDataDir();
         Optional<EtcdProxy> proxy = openEndpoint(urls);
         Client client = own(options.cluster.connect(urls));
-        Path copies = prepareCopies(client, urls);
+        Path copies = prepareCopies(urls);
         SiteIndexes sites = openSites(client, copies);
         ServiceIndex index = sites.local();
         startLinks(imports, client);
@@ -121,7 +122,7 @@ final class NodeAgent {
         // It ends with its client. Closing it would deregister the instances, which must outlast a restart.
         DiscoveryClient discovery =
                 DiscoveryClient.of(client, DiscoveryOptions.defaults().withKeys(keys));
-        String host = options.advertiseHost != null ? options.advertiseHost : detectHost(client);
+        Supplier<String> host = Suppliers.memoize(() -> detectHost(client));
 
         own(background::shutdownNow);
         ServiceDefinitionDirectory files = own(new ServiceDefinitionDirectory(
@@ -141,15 +142,15 @@ final class NodeAgent {
         repeat(timer, files::scan, 0, 1, TimeUnit.SECONDS);
         LOG.log(
                 System.Logger.Level.INFO,
-                "started for the cluster at {0}; the services defined in {1} will be registered with the address {2}",
+                "started for the cluster at {0}; the services defined in {1} will be registered",
                 urls,
-                options.servicesDir + (Files.isDirectory(options.servicesDir) ? "" : ", which does not exist yet,"),
-                host);
+                options.servicesDir + (Files.isDirectory(options.servicesDir) ? "" : ", which does not exist yet,"));
     }
 
     /** Returns the services registered through the Consul API; empty if that API is disabled. */
     private Optional<LocalServices> openCompatibilityApis(
-            String urls, SiteIndexes sites, Client client, String host, DiscoveryClient discovery) throws IOException {
+            String urls, SiteIndexes sites, Client client, Supplier<String> host, DiscoveryClient discovery)
+            throws IOException {
         CompatibilityServer.Registry registry = new CompatibilityServer.Registry(
                 sites.name(), keys, sites::catalog, () -> sites.links().toList(), options.maxStale, sites.acks());
         String defaultToken = options.compatibility.defaultToken();
@@ -162,7 +163,7 @@ final class NodeAgent {
                 : Optional.of(own(new LocalServices(
                         new LocalServices.Location(
                                 nodeName(),
-                                host,
+                                requireAtStart(host),
                                 sites.name(),
                                 zone(),
                                 savedDir(),
@@ -228,35 +229,42 @@ final class NodeAgent {
         }
     }
 
-    /** Fails with a status after which a supervisor starts the agent again. */
-    private static String detectHost(Client client) throws IOException {
+    /** Is called only when a service needs the address, so that DNS also starts while the network is down. */
+    private String detectHost(Client client) {
+        if (options.advertiseHost != null) {
+            return options.advertiseHost;
+        }
         AdvertisedAddress address = AdvertisedAddress.detect(client.endpoints());
         if (InternalRegistrations.isUnusableFor(address, client.endpoints())) {
-            throw new IOException("cannot detect the address of local services: " + address.reason()
-                    + "; start the agent when the network is up, or set --advertise-host");
+            throw new DiscoveryException(
+                    DiscoveryException.Reason.REGISTRY_UNREACHABLE,
+                    "cannot detect the address of local services: " + address.reason()
+                            + "; bring the network up, or set --advertise-host");
         }
+        LOG.log(System.Logger.Level.INFO, "local services are registered with the address {0}", address.host());
         return address.host();
+    }
+
+    /** Fails with a status after which a supervisor starts the agent again. */
+    private static String requireAtStart(Supplier<String> host) throws IOException {
+        try {
+            return host.get();
+        } catch (DiscoveryException networkDown) {
+            throw new IOException(networkDown.getMessage(), networkDown);
+        }
     }
 
     /**
      * Returns the directory for the copies of the cluster's keys. If all endpoints are new, the copies may be those of
-     * another cluster, so they are discarded, unless an outage leaves nothing better. The cluster's ID would not tell,
-     * because a restore changes it too.
+     * another cluster, so they are discarded: no answer is better than an address in another environment. The
+     * cluster's ID would not tell, because a restore changes it too.
      */
-    private Path prepareCopies(Client client, String urls) throws IOException {
+    private Path prepareCopies(String urls) throws IOException {
         Path copies = Files.createDirectories(options.dataDir.resolve("copies"));
         Path source = options.dataDir.resolve("copies.source");
         List<String> endpoints = List.of(urls.split(",", -1));
         List<String> earlier = Files.exists(source) ? Files.readAllLines(source) : List.of();
         if (!earlier.isEmpty() && Collections.disjoint(earlier, endpoints)) {
-            if (!responds(client)) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "using the copy of the registry at {0}, because {1} is unavailable",
-                        earlier,
-                        urls);
-                return copies;
-            }
             MoreFiles.deleteDirectoryContents(copies, RecursiveDeleteOption.ALLOW_INSECURE);
         }
         if (!earlier.equals(endpoints)) {
@@ -264,15 +272,6 @@ final class NodeAgent {
                     source, out -> out.write(String.join("\n", endpoints).getBytes(UTF_8)));
         }
         return copies;
-    }
-
-    private boolean responds(Client client) {
-        try {
-            client.kv().get(keys.rootPrefix());
-            return true;
-        } catch (CallFailedException failure) {
-            return !failure.isTransient();
-        }
     }
 
     private Path savedDir() {
@@ -364,7 +363,7 @@ final class NodeAgent {
                 .toList();
     }
 
-    private ServiceDefinition.Defaults defaults(String host) {
+    private ServiceDefinition.Defaults defaults(Supplier<String> host) {
         InstanceAttributes attributes =
                 InstanceAttributes.EMPTY.withZone(zone()).with(InstanceAttributes.NODE, nodeName());
         return new ServiceDefinition.Defaults(host, attributes);

@@ -12,6 +12,7 @@ import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.wire.proto.mvccpb.Event;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.Type;
 
 /** The cluster goes away and comes back. */
@@ -137,8 +140,10 @@ class OutageTest {
         }
     }
 
-    @Test
-    void the_instances_of_another_cluster_are_not_preserved(@TempDir Path folder) throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void the_instances_of_another_cluster_are_not_preserved(boolean isReachable, @TempDir Path folder)
+            throws Exception {
         TestAgent agent = TestAgent.in(folder);
         try (LocalCluster staging = LocalCluster.start(folder.resolve("staging"));
                 LocalCluster production = LocalCluster.start(folder.resolve("production"));
@@ -154,24 +159,53 @@ class OutageTest {
                 agent.awaitAnswer(NAME, Type.A, "127.0.0.1");
             }
 
+            if (!isReachable) {
+                production.member(0).stop();
+            }
             AgentLifecycle second = agent.start(production.endpoint());
             try (second) {
                 assertThat(agent.lookUp(NAME, Type.A)).doesNotContain("127.0.0.1");
+                if (!isReachable) {
+                    production.member(0).start();
+                }
                 agent.awaitAnswer(NAME, Type.A, "NXDOMAIN");
             }
         }
     }
 
     @Test
-    void without_a_network_the_agent_does_not_advertise_a_loopback_address(@TempDir Path folder) throws Exception {
-        String unshare = Prerequisites.program("unshare").toString();
-        Prerequisites.require(
-                TestAgent.run(unshare, "--map-root-user", "--net", "true").isEmpty(),
-                "the permission to create a network namespace");
-        List<String> command = new ArrayList<>(List.of(unshare, "--map-root-user", "--net", "timeout", "60"));
-        command.addAll(TestJvm.program(AgentMain.class.getName()));
-        command.addAll(List.of("--endpoints=192.0.2.7:2379", "--listen-addr=off", "--data-dir=" + folder));
+    void without_a_network_the_agent_starts_but_advertises_no_loopback_address(@TempDir Path folder) throws Exception {
+        Path services = Files.createDirectory(folder.resolve("services.d"));
+        Files.writeString(services.resolve("orders.yaml"), "port: 8080");
 
-        assertThat(TestAgent.run(command.toArray(String[]::new))).contains("set --advertise-host");
+        Process agent = new ProcessBuilder(withoutNetwork(folder, "--services-dir=" + services))
+                .redirectErrorStream(true)
+                .start();
+
+        try (BufferedReader log = agent.inputReader()) {
+            assertThat(log.lines()
+                            .filter(line -> line.contains("orders.yaml"))
+                            .findFirst()
+                            .orElse("no line"))
+                    .contains("its service is not registered", "set --advertise-host");
+        } finally {
+            agent.destroy();
+            agent.waitFor();
+        }
+    }
+
+    @Test
+    void without_a_network_the_consul_api_does_not_start(@TempDir Path folder) throws Exception {
+        assertThat(TestAgent.run(
+                        withoutNetwork(folder, "--consul-addr=127.0.0.1:8500").toArray(String[]::new)))
+                .contains("set --advertise-host");
+    }
+
+    private static List<String> withoutNetwork(Path folder, String flag) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(Prerequisites.networkNamespace());
+        command.addAll(List.of("timeout", "60"));
+        command.addAll(TestJvm.program(AgentMain.class.getName()));
+        command.addAll(List.of("--endpoints=192.0.2.7:2379", "--listen-addr=off", "--data-dir=" + folder, flag));
+        return command;
     }
 }

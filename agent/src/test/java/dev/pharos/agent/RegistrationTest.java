@@ -17,6 +17,7 @@ import dev.pharos.wire.proto.etcdserverpb.AlarmType;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -222,13 +223,43 @@ class RegistrationTest {
                 agent.define("legacy.yaml", text);
                 AgentLifecycle running = agent.start(cluster.endpoint(), credentials);
                 try (running) {
-                    TestAgent.await(() -> assertThat(
-                                    agent.call("GET", "/v1/services", "").body())
-                            .contains("\"registered\""));
+                    awaitRegistered(agent);
                 }
             }
         } finally {
             client.kv().delete(Delete.prefix("discovery/legacy/"));
         }
+    }
+
+    @Test
+    void the_last_valid_definition_outlasts_a_start_before_its_directory_is_mounted() throws Exception {
+        TestAgent agent = TestAgent.in(folder);
+        Path services = folder.resolve("services.d");
+        Path unmounted = folder.resolve("unmounted");
+        try (ServerSocket program = program()) {
+            String valid = "# caf\u00e9\nname: legacy\nport: " + program.getLocalPort();
+            Files.writeString(services.resolve("legacy.yaml"), valid, StandardCharsets.ISO_8859_1);
+            AgentLifecycle first = agent.start(cluster.endpoint(), credentials);
+            try (first) {
+                awaitRegistered(agent);
+            }
+            agent.define("legacy.yaml", "prot: 1");
+            Files.move(services, unmounted);
+
+            AgentLifecycle second = agent.start(cluster.endpoint(), credentials);
+            try (second) {
+                // The agent scans its directory right after the start, long before it has loaded the registry.
+                agent.awaitAnswer("unknown.service.pharos.", Type.A, "NXDOMAIN");
+                Files.move(unmounted, services);
+                awaitRegistered(agent);
+            }
+        } finally {
+            client.kv().delete(Delete.prefix("discovery/legacy/"));
+        }
+    }
+
+    private static void awaitRegistered(TestAgent agent) {
+        TestAgent.await(
+                () -> assertThat(agent.call("GET", "/v1/services", "").body()).contains("\"registered\""));
     }
 }

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -36,10 +37,10 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
     /**
      * The defaults for all definitions in a directory.
      *
-     * @param host the address of this machine
+     * @param host returns the address of this machine, or throws a {@code DiscoveryException} while it has none
      * @param attributes the attributes of an instance whose definition has none
      */
-    public record Defaults(String host, InstanceAttributes attributes) {}
+    public record Defaults(Supplier<String> host, InstanceAttributes attributes) {}
 
     /**
      * Parses a definition.
@@ -51,7 +52,7 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
         Fields fields = new Fields(load(text), "the definition", FIELDS);
         RegistrationRequest request = RegistrationRequest.of(fields.text("name").orElse(label))
                 .withLifetime(Lifetime.OTHER_PROCESS)
-                .withHost(fields.text("host").orElse(defaults.host()))
+                .withHost(fields.text("host").orElseGet(defaults.host()))
                 .withWeight(fields.number("weight").orElse(ServiceInstance.DEFAULT_WEIGHT))
                 .withAttributes(attributes(fields, defaults.attributes()))
                 .withTtl(fields.duration("ttl").orElse(DEFAULT_TTL))

@@ -8,6 +8,7 @@ import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.health.FlapDampingOptions;
 import dev.pharos.discovery.health.HealthMonitor;
 import dev.pharos.discovery.health.HealthState;
+import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.formats.registry.InstanceAttributes;
@@ -137,7 +138,10 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
                 checked.deregister(background);
             });
             released.clear();
-            deleteObsoleteCopies(files.keySet());
+            // A missing directory may be mounted later.
+            if (Files.isDirectory(directory)) {
+                deleteObsoleteCopies(files.keySet());
+            }
             lastFailure = "";
         } catch (IOException | RuntimeException unreadable) {
             if (!lastFailure.equals(unreadable.toString())) {
@@ -214,14 +218,14 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
                 LOG.log(Level.INFO, "registering {0}", file);
                 saveCopy(name, bytes);
             }
-        } catch (IOException | IllegalArgumentException invalid) {
+        } catch (IOException | IllegalArgumentException | DiscoveryException invalid) {
             String error = invalid instanceof IOException ? invalid.toString() : String.valueOf(invalid.getMessage());
             Optional<CheckedInstance> checked = definitions.containsKey(name) ? before.checked() : applyCopy(name);
             definitions.put(name, new Definition(text, error, checked));
             if (!error.equals(before.error())) {
                 String outcome =
                         checked.isPresent() ? "its last valid version remains in use" : "its service is not registered";
-                LOG.log(Level.WARNING, "{0} is invalid, so {1}: {2}", file, outcome, error);
+                LOG.log(Level.WARNING, "{0} cannot be used, so {1}: {2}", file, outcome, error);
             }
         }
     }
@@ -238,9 +242,9 @@ public final class ServiceDefinitionDirectory implements AutoCloseable {
     @GuardedBy("this")
     private Optional<CheckedInstance> applyCopy(String name) {
         try {
-            String text = Files.readString(copies.resolve(name));
+            String text = new String(Files.readAllBytes(copies.resolve(name)), UTF_8);
             return Optional.of(apply(name, ServiceDefinition.parse(text, labelOf(name), defaults), Optional.empty()));
-        } catch (IOException | IllegalArgumentException unusable) {
+        } catch (IOException | IllegalArgumentException | DiscoveryException unusable) {
             return Optional.empty();
         }
     }
