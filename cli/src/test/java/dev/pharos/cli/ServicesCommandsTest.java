@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the short commands of {@code pharos services} in this JVM. */
 @Timeout(120)
@@ -165,12 +166,42 @@ final class ServicesCommandsTest {
     }
 
     @Test
+    void a_weight_does_not_change_how_long_an_instance_is_out_of_service() throws InterruptedException {
+        runSuccessfully("offline", "orders", "a", "--reason", "bad RAM");
+        ProgramResult shortened = run("weight", "orders", "a", "50", "--for", "6s");
+        assertThat(shortened.status()).isOne();
+        assertThat(shortened.err()).contains("was set to maintenance", "without a time limit");
+        assertThat(client.kv().get("discovery/orders/overrides/a").orElseThrow().lease())
+                .isZero();
+
+        runSuccessfully("drain", "orders", "a", "--for", "2h");
+        runSuccessfully("weight", "orders", "a", "50");
+        assertThat(runSuccessfully("show", "orders", "a")).containsPattern("for another (1h59m|2h)\n");
+    }
+
+    @Test
+    void a_misspelled_setting_is_rejected_and_an_unknown_service_is_reported() throws InterruptedException {
+        assertThat(run("settings", "orders", "self-preservaton=off").err())
+                .isEqualTo("Error: unknown setting self-preservaton; did you mean self-preservation?\n");
+        assertThat(client.kv().get("discovery/orders/settings")).isEmpty();
+        assertThat(run("settings", "ordres", "mode=tcp").err()).startsWith("ordres has no instances.");
+    }
+
+    @Test
+    void a_drain_says_if_no_consumer_can_acknowledge_it() throws InterruptedException {
+        Await.until(
+                () -> client.kv().get(Get.prefix("discovery.consumers/orders/")).count() == 0);
+        assertThat(run("drain", "orders", "a", "--wait", "1ms").err()).contains("the command has only waited");
+    }
+
+    @Test
     void an_unknown_instance_is_rejected_unless_ahead_is_set() throws InterruptedException {
         ProgramResult typed = run("drain", "orders", "x");
         assertThat(typed.status()).isEqualTo(1);
         assertThat(typed.err()).isEqualTo("Error: the registry has no instance orders/x; known instances: a, b\n");
         assertThat(runSuccessfully("drain", "orders", "x", "--ahead")).contains("x   -        absent");
-        assertThat(runSuccessfully("reset", "orders", "x")).isEmpty();
+        assertThat(run("reset", "orders", "x"))
+                .isEqualTo(new ProgramResult(0, "", "x is not registered; it gets calls when it registers\n"));
         assertThat(run("reset", "orders", "x").status()).isEqualTo(1);
         assertThat(run("list", "nobody").err())
                 .isEqualTo("Error: the registry has no service nobody;"
@@ -207,7 +238,7 @@ final class ServicesCommandsTest {
         assertThat(runSuccessfully("show", "orders")).contains("2; " + summary + "\n");
         assertThat(run("drain", "orders", "typo").err()).contains("known instances: a, b; " + summary);
         runSuccessfully("weight", "orders", "lost", "50");
-        runSuccessfully("reset", "orders", "lost");
+        assertThat(run("reset", "orders", "lost").status()).isZero();
         runSuccessfully("drain", "orders", "lost");
         assertThat(client.kv().get("discovery/orders/overrides/lost")).isPresent();
         assertThat(run("list", "gone").err())
@@ -271,6 +302,35 @@ final class ServicesCommandsTest {
         }
         // The commands of other tests would warn about this consumer.
         Get acks = Get.prefix("discovery.consumers/lost/");
+        Await.until(() -> client.kv().get(acks).count() == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_consumer_that_never_had_a_preserved_instance_acknowledges_its_drain(boolean hasSurvivor)
+            throws IOException, InterruptedException {
+        Get acks = Get.prefix("discovery.consumers/cut/");
+        try (ServerSocket service = new ServerSocket(0, 1000, InetAddress.getLoopbackAddress());
+                DiscoveryClient earlier = DiscoveryClient.of(client);
+                DiscoveryClient later = DiscoveryClient.of(client)) {
+            String record = "{\"host\":\"127.0.0.1\",\"ports\":{\"http\":%d}}".formatted(service.getLocalPort());
+            List.of("a", "b", "c", "d").forEach(id -> put("cut/instances/lost-" + id, record));
+            if (hasSurvivor) {
+                put("cut/instances/survivor", record);
+            }
+            earlier.service("cut").ready().join();
+            client.kv().delete(Delete.prefix("discovery/cut/instances/lost-"));
+            assertThat(later.service("cut").ready().join().preserved()).isEmpty();
+            Await.until(() -> run("list", "cut").err().contains("1 of 2 consumers preserve"));
+
+            ProgramResult drain = run("drain", "cut", "lost-d", "--wait", "30s");
+
+            assertThat(drain.status()).as(drain.err()).isZero();
+            assertThat(earlier.service("cut").snapshot().preserved()).hasSize(3).doesNotContain("lost-d");
+            client.kv().put("discovery.consumers/cut/billing/frozen", "1 preserving from=77@billing-3:1");
+            assertThat(run("callers", "cut").out()).contains("The drain waits for billing (77@billing-3).");
+            client.kv().delete("discovery.consumers/cut/billing/frozen");
+        }
         Await.until(() -> client.kv().get(acks).count() == 0);
     }
 

@@ -1,5 +1,6 @@
 package dev.pharos.discovery.admin;
 
+import com.google.common.base.Suppliers;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Kv;
@@ -13,11 +14,16 @@ import dev.pharos.formats.registry.DiscoveryJsonCodec;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.InstanceOverride;
+import dev.pharos.formats.registry.MalformedValueException;
 import dev.pharos.formats.registry.ServiceSettings;
+import dev.pharos.recipes.InvalidValueException;
+import dev.pharos.recipes.WriteConflictException;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -42,30 +48,41 @@ public final class DiscoveryAdmin {
 
     /**
      * Overrides the values that an instance registered, until {@link #clearOverride} is called. If an earlier override
-     * set values that the new override does not set, those values remain in effect.
+     * set values that the new override does not set, those values remain in effect. An override of only the weight
+     * expires together with an earlier override of the status.
      *
      * @return the revision at which the override takes effect
      */
     public long override(String service, String id, InstanceOverride override) {
-        return override(service, id, override, 0);
+        return override(service, id, override, Optional.empty());
     }
 
     /**
-     * Overrides the values that an instance registered, for a limited time. Earlier overrides of the instance expire
+     * Overrides the values that an instance registered, for a limited time. An earlier override of the weight expires
      * together with the new override.
      *
      * @param time how long the override lasts, in whole seconds
+     * @throws IllegalStateException if the override sets only the weight, and would end an override of the status
      */
     public long override(String service, String id, InstanceOverride override, Duration time) {
-        return override(service, id, override, leases.grant(time));
+        return override(service, id, override, Optional.of(Suppliers.memoize(() -> leases.grant(time))));
     }
 
-    private long override(String service, String id, InstanceOverride override, long lease) {
+    private long override(String service, String id, InstanceOverride override, Optional<Supplier<Long>> lease) {
         return update(keys.key(service, KeyType.OVERRIDE, id), (key, previous) -> {
             InstanceOverride next = previous.map(pair -> DiscoveryJsonCodec.decodeOverride(pair.value()))
                     .map(override::withDefaultsFrom)
                     .orElse(override);
-            return Put.of(key, DiscoveryJsonCodec.encode(next)).withLease(lease);
+            boolean keepsStatus = override.status().isEmpty() && next.status().isPresent();
+            if (keepsStatus && lease.isPresent()) {
+                throw new IllegalStateException(service + "/" + id + " was set to "
+                        + next.status().get().text()
+                        + ", which would expire together with the weight; set the weight without a time limit");
+            }
+            Put put = Put.of(key, DiscoveryJsonCodec.encode(next));
+            return keepsStatus
+                    ? put.keepLease()
+                    : put.withLease(lease.map(Supplier::get).orElse(0L));
         });
     }
 
@@ -90,13 +107,18 @@ public final class DiscoveryAdmin {
         for (int i = 0; i < MAX_ATTEMPTS; i++) {
             Optional<KeyValue> previous = kv.get(key);
             Compare unchanged = previous.map(Compare::unchanged).orElseGet(() -> Compare.absent(key));
-            TxnResult result = kv.commit(Txn.when(unchanged).then(change.apply(key, previous)));
+            Operation operation;
+            try {
+                operation = change.apply(key, previous);
+            } catch (MalformedValueException malformed) {
+                throw new InvalidValueException(name + ": " + malformed.getMessage(), malformed.getCause());
+            }
+            TxnResult result = kv.commit(Txn.when(unchanged).then(operation));
             if (result.succeeded()) {
                 return result.revision();
             }
         }
-        throw new IllegalStateException("cannot update " + name + ": other clients modified the key during each of "
-                + MAX_ATTEMPTS + " attempts; try again");
+        throw new WriteConflictException(List.of(key), MAX_ATTEMPTS);
     }
 
     @Override

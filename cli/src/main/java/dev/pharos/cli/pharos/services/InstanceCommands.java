@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /**
  * {@code drain}, {@code offline}, {@code weight} and {@code reset}: override the status or the weight that an instance
- * reports. Each of the first three changes only its own part of the override, but {@code --for} applies to all of it.
+ * reports. Each of the first three changes only its own part of the override. Its lifetime is that of the status.
  */
 final class InstanceCommands {
     private static final long POLL_MILLIS = 100;
@@ -74,18 +74,15 @@ final class InstanceCommands {
             String service = positional.get(0);
             String id = positional.get(1);
             context.requireNames(service, id);
-            boolean needsRecord = !command.arguments().isTrue("ahead");
-            Optional<InstanceRecord> before = find(context, service, id);
-            if (before.isEmpty()
-                    && needsRecord
-                    && !context.preservedIds(service).contains(id)) {
+            Optional<InstanceRecord> before = find(context.registry().service(service), id);
+            if (before.isEmpty() && !command.arguments().isTrue("ahead") && !context.mayBePreserved(service, id)) {
                 before = Optional.of(context.instance(service, id));
             }
             long revision = before.filter(
                             record -> status.equals(DRAINING) && time.isEmpty() && hasPermanently(record, override))
                     .map(InstanceRecord::overrideRevision)
                     .orElseGet(() -> write(context, service, id, override, time));
-            print(context, service, id);
+            print(context, context.registry().service(service), id);
             Duration wait = status.equals(DRAINING) ? command.arguments().duration(WAIT.name()) : Duration.ZERO;
             if (!wait.isZero() && mayBeCalled(context, service, before)) {
                 awaitConsumers(context, service, revision, wait);
@@ -144,6 +141,7 @@ final class InstanceCommands {
         while (summary.count() == 0 || summary.minRevision() < revision) {
             if (System.nanoTime() - start >= timeout.toNanos()) {
                 if (summary.count() == 0) {
+                    context.warn("no consumer of " + service + " acknowledges drains, so the command has only waited");
                     return;
                 }
                 throw ExitException.error(ByteText.ofUnicode("the drain was applied, but not all " + summary.count()
@@ -166,15 +164,18 @@ final class InstanceCommands {
                 // Fails if there is no such instance either, which is probably a typing error.
                 context.instance(service, id);
             }
-            print(context, service, id);
-            requireNoOwnMaintenance(context, service, id);
+            Optional<ServiceRecord> after = context.registry().service(service);
+            print(context, after, id);
+            if (find(after, id).isEmpty()) {
+                context.warn(id + " is not registered; it gets calls when it registers");
+            }
+            requireNoOwnMaintenance(service, id, find(after, id));
         }
     }
 
     /** An operator who resets an instance expects it to get calls again. */
-    private static void requireNoOwnMaintenance(ServicesContext context, String service, String id) {
-        if (find(context, service, id)
-                .flatMap(InstanceRecord::reported)
+    private static void requireNoOwnMaintenance(String service, String id, Optional<InstanceRecord> record) {
+        if (record.flatMap(InstanceRecord::reported)
                 .filter(instance -> instance.status() == InstanceStatus.MAINTENANCE)
                 .isPresent()) {
             throw ExitException.escapedError(service + "/" + id
@@ -183,21 +184,16 @@ final class InstanceCommands {
         }
     }
 
-    private static Optional<InstanceRecord> find(ServicesContext context, String service, String id) {
-        return context.registry()
-                .service(service)
-                .map(known -> known.recordsById().get(id));
+    private static Optional<InstanceRecord> find(Optional<ServiceRecord> service, String id) {
+        return service.map(known -> known.recordsById().get(id));
     }
 
     /** Prints an instance after a change, unless nothing is left of it. Warns if no instance is available any more. */
-    private static void print(ServicesContext context, String service, String id) {
-        Optional<ServiceRecord> record = context.registry().service(service);
-        record.flatMap(all -> Optional.ofNullable(all.recordsById().get(id)))
+    private static void print(ServicesContext context, Optional<ServiceRecord> service, String id) {
+        find(service, id)
                 .ifPresent(one -> context.print(
                         () -> new InstanceFormatter(Instant.now()).list(List.of(one)), () -> RegistryJson.of(one)));
-        if (record.filter(all -> !all.instances().isEmpty() && all.available() == 0)
-                .isPresent()) {
-            context.warn("no instance of " + service + " is available now");
-        }
+        service.filter(all -> !all.instances().isEmpty() && all.available() == 0)
+                .ifPresent(all -> context.warn("no instance of " + all.name() + " is available now"));
     }
 }

@@ -11,16 +11,22 @@ import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.runtime.process.ExitException;
 import dev.pharos.runtime.text.AlignedColumns;
 import dev.pharos.runtime.text.ByteText;
+import dev.pharos.runtime.text.TerminalText;
 import dev.pharos.wire.error.EtcdError;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The commands of {@code pharos services}. Those that list and show services and change their settings are here. */
 public final class ServiceCommands {
+    private static final List<String> DISCOVERY_SETTINGS =
+            List.of("self-preservation", "failover", "min-instances", "return-time");
+    private static final int CHARS_PER_TYPO = 5;
+
     private ServiceCommands() {}
 
     /** Returns all commands, in the order of the help page. */
@@ -140,6 +146,7 @@ public final class ServiceCommands {
         List<String> positional = ServicesContext.positional(command, 1, Integer.MAX_VALUE);
         String service = positional.get(0);
         Map<String, String> changes = parsePairs(positional.subList(1, positional.size()), "a setting");
+        changes.forEach(ServiceCommands::requireNoTypo);
         requireValidSelfPreservation(changes);
         changes.forEach((name, value) -> FailoverPolicy.findError(name, value)
                 .filter(flaw -> !value.isEmpty())
@@ -150,19 +157,34 @@ public final class ServiceCommands {
             if (!changes.isEmpty()) {
                 context.admin().updateSettings(service, before -> merge(before, changes));
             }
-            ServiceSettings settings = changes.isEmpty()
-                    ? context.service(service).settings()
-                    : context.registry()
-                            .service(service)
-                            .map(ServiceRecord::settings)
-                            .orElse(ServiceSettings.EMPTY);
+            Optional<ServiceRecord> record = changes.isEmpty()
+                    ? Optional.of(context.service(service))
+                    : context.registry().service(service);
+            ServiceSettings settings = record.map(ServiceRecord::settings).orElse(ServiceSettings.EMPTY);
             context.print(
                     () -> settings.values().isEmpty() ? "" : formatSettings(settings, "\n") + "\n",
                     () -> RegistryJson.of(settings));
             FailoverPolicy policy = FailoverPolicy.of(settings);
+            if (!changes.isEmpty()
+                    && !policy.usesOtherSites()
+                    && record.filter(found -> found.records().isEmpty()).isPresent()) {
+                context.warn(service + " has no instances. If its name is misspelled, remove the settings again by"
+                        + " giving them empty values.");
+            }
             if (!changes.isEmpty() && policy.usesOtherSites() && policy.minInstances() == 0) {
                 context.warn("If instances crash, this site keeps all calls until the last one is gone."
                         + " To fail over sooner, also set min-instances=NUMBER.");
+            }
+        }
+    }
+
+    /** Templates may use any other name, so only a name that is very close to one of discovery's is rejected. */
+    private static void requireNoTypo(String name, String value) {
+        for (String known : DISCOVERY_SETTINGS) {
+            int distance = TerminalText.editDistance(known, name);
+            if (distance > 0 && distance <= known.length() / CHARS_PER_TYPO && !value.isEmpty()) {
+                throw ExitException.badArguments(
+                        ByteText.ofUnicode("unknown setting " + name + "; did you mean " + known + "?"));
             }
         }
     }

@@ -272,12 +272,9 @@ public final class ServicesContext implements AutoCloseable {
                 .orElseThrow(() -> notFound(
                         service,
                         "the registry has no instance " + service + "/" + id + "; known instances: "
-                                + (records.isEmpty() ? "none" : joinIds(records.keySet()))));
-    }
-
-    private static String joinIds(Set<String> ids) {
-        return ids.stream().limit(MAX_LISTED_IDS).collect(Collectors.joining(", "))
-                + (ids.size() > MAX_LISTED_IDS ? ", ..." : "");
+                                + (records.isEmpty()
+                                        ? "none"
+                                        : TerminalText.firstOf(List.copyOf(records.keySet()), MAX_LISTED_IDS))));
     }
 
     /** Also mentions consumers that still call instances which the registry has lost. */
@@ -288,18 +285,20 @@ public final class ServicesContext implements AutoCloseable {
     }
 
     String describePreserved(String service, ConsumerSummary summary) {
-        List<String> ids = preservedIds(service);
+        List<String> ids = lostIds(service);
         return summary.text()
                 + (ids.isEmpty()
                         ? "; drain those with --ahead"
                         : "; lost most recently: " + TerminalText.firstOf(ids, MAX_LISTED_IDS));
     }
 
-    /** Returns the instances that consumers may be preserving, newest first. Only a member knows which were lost. */
-    List<String> preservedIds(String service) {
-        if (registry().consumers(service).preservingCount() == 0) {
-            return List.of();
-        }
+    boolean mayBePreserved(String service, String id) {
+        return registry().consumers(service).preservingCount() > 0
+                && lostIds(service).contains(id);
+    }
+
+    /** Returns the instances that the registry has lost, newest first. Only a member knows them. */
+    private List<String> lostIds(String service) {
         Map<String, String> lastCauses = new LinkedHashMap<>();
         try {
             JsonObject page =

@@ -128,6 +128,13 @@ class ChangesTest {
         browser.awaitMatch("draining set by an operator: new disk expires in [12] h");
         Await.until(() -> seen.get().equals("[draining 30, up 100]"), seen);
 
+        browser.clickInRow("10.0.5.1", "Weight");
+        browser.type("Weight", "40");
+        assertThat(browser.text()).doesNotContain("Expire the override");
+        browser.confirm("Apply");
+        Await.until(() -> seen.get().equals("[draining 40, up 100]"), seen);
+        browser.awaitMatch("draining set by an operator: new disk expires in [12] h");
+
         browser.clickInRow("10.0.5.2", "Maintenance");
         browser.awaitText("No other instance on this page accepts calls");
         browser.confirm("Apply");

@@ -1,6 +1,8 @@
 package dev.pharos.server.api.console.page;
 
 import dev.pharos.formats.internal.ConsumerAck;
+import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
+import dev.pharos.formats.registry.InstanceOverride;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.InternalRegistryKeys;
 import dev.pharos.kvstore.auth.Access;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -98,7 +101,23 @@ final class ServiceCallers {
             }
             return drains.size() < MAX_DRAINS;
         });
+        // Consumers may still preserve an instance that the registry has lost.
+        request.keys().scan(registry.rangeOf(service, KeyType.OVERRIDE), pair -> {
+            registry.parse(pair.key(), KeyType.OVERRIDE)
+                    .filter(name -> isDrain(pair)
+                            && request.keys()
+                                    .get(registry.key(name, KeyType.INSTANCE))
+                                    .isEmpty())
+                    .ifPresent(name -> drains.put(name.id(), pair.modRevision()));
+            return drains.size() < MAX_DRAINS && !request.keys().isOutOfTime();
+        });
         return drains;
+    }
+
+    private static boolean isDrain(EncodedKeyValue override) {
+        return RegistryReader.decodeOverride(override)
+                .flatMap(InstanceOverride::status)
+                .equals(Optional.of(InstanceStatus.DRAINING));
     }
 
     private JsonBuilder describe(Caller caller, long newestDrain) {

@@ -44,16 +44,17 @@ async function changeOverride(instance, operation) {
   if (!succeeded) throw new Error(t('Another client just changed this override. Cancel, and review it.'));
 }
 
-/** Like `pharos services`, keeps the other fields of an override. All fields expire together. */
-function askForOverride(instance, { title, explanation, field, changeOf }) {
+/** Like `pharos services`, keeps the other fields of an override. A weight expires together with a status. */
+function askForOverride(instance, { title, explanation, field, changeOf, keepsStatus }) {
   const before = instance.override ?? {};
+  const keepsExpiry = keepsStatus && Boolean(before.status);
   confirmChange({
     title,
     submit: t('Apply'),
     body: html`<p>${explanation}</p>
       ${field}
       <${Field} label=${t('Reason')}><input name="reason" defaultValue=${before.reason} /><//>
-      <${Field} label=${t('Expire the override')} hint=${t('The override survives instance restarts.')}>
+      ${!keepsExpiry && html`<${Field} label=${t('Expire the override')} hint=${t('The override survives instance restarts.')}>
         <select name="seconds">
           ${before.hasLease && html`<option value="keep">${t('keep the current expiry')}</option>`}
           <option value="">${t('never')}</option>
@@ -61,10 +62,10 @@ function askForOverride(instance, { title, explanation, field, changeOf }) {
             ${t('after {duration}', { duration: formatSeconds(seconds) })}
           </option>`)}
         </select>
-      <//>`,
+      <//>`}`,
     async action(fields) {
       const override = { status: before.status, weight: before.weight, ...changeOf(fields), reason: fields.reason };
-      const isKept = fields.seconds === 'keep';
+      const isKept = keepsExpiry || fields.seconds === 'keep';
       const lease = fields.seconds && !isKept ? (await call('lease/grant', { TTL: fields.seconds })).ID : 0;
       const value = toBase64(utf8(JSON.stringify(override)));
       await changeOverride(instance, { request_put: { key: gatewayKey(instance.overrideKey), value, lease, ignore_lease: isKept } });
@@ -103,6 +104,7 @@ function Actions({ instance, isLast }) {
       <input name="weight" type="number" min="0" max="1000000" required defaultValue=${instance.weight} />
     <//>`,
     changeOf: fields => ({ weight: Number(fields.weight) }),
+    keepsStatus: true,
   });
   const button = (name, onClick) => html`<button aria-label="${name}: ${instance.id}" onClick=${onClick}>${name}</button>`;
   return instance.isWritable && html`<div class="actions">
