@@ -16,6 +16,7 @@ import dev.pharos.client.kv.Kv;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.discovery.catalog.ServiceView;
+import dev.pharos.discovery.registration.Registration;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.lock.LockHandle;
 import dev.pharos.testkit.await.Await;
@@ -131,6 +132,25 @@ final class AppsCommandsTest {
         assertThat(web.health().problems()).isEmpty();
         web.shared("mail").queue("out").add("hello");
         Await.until(cart::isReady);
+    }
+
+    @Test
+    void a_denied_registration_names_the_command_that_allows_it() throws Exception {
+        Registration registration = add("portal", "").discovery().register("portal-admin", 8080, TIMEOUT);
+
+        succeed(registration.diagnose().join().getMessage().replaceFirst(".* run: pharos ", ""));
+
+        registration.awaitRegistered(TIMEOUT);
+    }
+
+    @Test
+    void a_queue_or_topic_cannot_lie_among_the_keys_of_another() throws Exception {
+        Pharos sorter = add("sorter", "");
+
+        assertThatThrownBy(() -> sorter.queue("work/i")).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> sorter.topic("news/m/1")).isInstanceOf(IllegalArgumentException.class);
+        sorter.queue("w/items").add("inner");
+        assertThat(sorter.queue("w").sizes().unfinished()).isZero();
     }
 
     @Test

@@ -4,7 +4,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.InternalClients;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.RpcRequest;
-import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
@@ -59,13 +59,12 @@ public final class RegistryAccess {
                         toDiscoveryException(failure, "read the prefix " + prefix, prefix, false)));
     }
 
-    /** Checks whether this key can be written. Nothing is written: the condition of the transaction never holds. */
+    /** Checks whether this key can be written and read. Nothing is written, because the put is never reached. */
     public CompletableFuture<Void> checkWrite(String key, Duration timeout) {
-        Txn neverApplied = Txn.when(Compare.exists(key), Compare.absent(key)).then(Put.of(key, ""));
-        return client.kv()
-                .async()
-                .withTimeout(timeout)
-                .commit(neverApplied)
+        AsyncKv kv = client.kv().async().withTimeout(timeout.dividedBy(2));
+        // The write comes first, because a denied read would recommend a permission that allows only reading.
+        return kv.commit(Txn.of().otherwise(Put.of(key, "")))
+                .thenCompose(writable -> kv.get(Get.key(key)))
                 .<Void>thenApply(result -> null)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         toDiscoveryException(failure, "read and write the key " + key, key, true)));

@@ -79,18 +79,23 @@ public final class Authorizer implements Rpc.Footprint {
     }
 
     public void requireRoot() {
+        requireRoot("");
+    }
+
+    private void requireRoot(String alternative) {
         if (!isRoot()) {
             requireUser();
             throw state.findUser(user()).isEmpty()
                     ? new RequestRejectedException(EtcdError.USER_NOT_FOUND)
-                    : denied(permissions().describeUser() + " lacks the role \"root\", which this request requires");
+                    : denied(permissions().describeUser() + " lacks the role \"root\", which this request requires"
+                            + alternative);
         }
     }
 
     /** Requires the role root or the role of a backup. */
     public void requireBackup() {
         if (isRoot() || !permissions().mayBackUp()) {
-            requireRoot();
+            requireRoot("; for a backup, use the credentials from: pharos apps add NAME --preset backup");
         } else {
             requireCurrentUser();
             hasUsedGrant = true;
