@@ -107,7 +107,8 @@ spec:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
             - {name: metrics, containerPort: 2381}
-          # A member opens this port when it has reached a quorum. Restarting the member would not speed this up.
+          # A member opens this port when it has reached a quorum, or while it waits after a restore. Restarting the
+          # member would not speed this up.
           startupProbe:
             httpGet: {path: /livez, port: metrics}
             periodSeconds: 2

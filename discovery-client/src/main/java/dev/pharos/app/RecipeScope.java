@@ -64,7 +64,7 @@ public sealed class RecipeScope permits Pharos {
     }
 
     /** The queue {@code work} would deliver the keys of a queue {@code work/i} as its own items. */
-    private String keyOfUnnested(String kind, String name) {
+    private String keyOfMessages(String kind, String name) {
         if (RESERVED_SEGMENT.matcher(name).find()) {
             throw new IllegalArgumentException("the name " + name + " contains a single letter after a slash, which is"
                     + " reserved for the keys of other " + kind
@@ -100,12 +100,12 @@ public sealed class RecipeScope permits Pharos {
 
     /** Returns a work queue. In the names of queues and topics, a part after a slash must not be a single letter. */
     public WorkQueue queue(String name, QueueOptions options) {
-        return WorkQueue.of(session(), keyOfUnnested("queues", name), options);
+        return WorkQueue.of(session(), keyOfMessages("queues", name), options);
     }
 
     /** Returns a topic. Pass the {@link #session} to subscribe as a member of a group. */
     public Topic topic(String name) {
-        return Topic.of(client, keyOfUnnested("topics", name));
+        return Topic.of(client, keyOfMessages("topics", name));
     }
 
     /** Returns a counter. */

@@ -24,7 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Stores the retained instances on disk, because after a restart the registry doesn't have them. Write errors are
+ * Stores the preserved instances on disk, because after a restart the registry doesn't have them. Write errors are
  * logged and otherwise ignored. Not thread-safe.
  *
  * <pre>
@@ -38,13 +38,13 @@ final class PreservedInstancesFile {
     private SortedMap<String, PreservedInstances> saved;
 
     /**
-     * The retained instances of one service.
+     * The preserved instances of one service.
      *
-     * @param since since when exactly these are retained
+     * @param since since when exactly these are preserved
      * @param settings the settings of the service, which are needed to call the instances
      */
     record PreservedInstances(Instant since, ServiceSettings settings, List<ServiceInstance> instances) {
-        /** Returns the instances that a snapshot retains; empty if there are none. */
+        /** Returns the instances that a snapshot preserves; empty if there are none. */
         static Optional<PreservedInstances> of(ServiceSnapshot snapshot) {
             List<ServiceInstance> preserved = snapshot.preserved().stream()
                     .sorted()
@@ -76,22 +76,22 @@ final class PreservedInstancesFile {
         this.saved = load(file);
     }
 
-    /** Returns the retained instances by service. */
+    /** Returns the preserved instances by service. */
     Map<String, PreservedInstances> all() {
         return saved;
     }
 
-    /** Replaces the retained instances by those of these snapshots. */
+    /** Replaces the preserved instances by those of these snapshots. */
     void keep(Map<String, ServiceSnapshot> services) {
         SortedMap<String, PreservedInstances> now = new TreeMap<>();
-        services.forEach((name, snapshot) -> PreservedInstances.of(snapshot).ifPresent(retained -> {
+        services.forEach((name, snapshot) -> PreservedInstances.of(snapshot).ifPresent(preserved -> {
             PreservedInstances before = saved.get(name);
-            now.put(name, before != null && before.hasSameContent(retained) ? before : retained);
+            now.put(name, before != null && before.hasSameContent(preserved) ? before : preserved);
         }));
         if (!now.equals(saved)) {
-            now.forEach((name, retained) -> {
-                if (!retained.equals(saved.get(name))) {
-                    List<String> ids = retained.instances().stream()
+            now.forEach((name, preserved) -> {
+                if (!preserved.equals(saved.get(name))) {
+                    List<String> ids = preserved.instances().stream()
                             .map(ServiceInstance::id)
                             .toList();
                     LOG.log(System.Logger.Level.WARNING, "{0}: keeping lost instances: {1}", name, ids);
@@ -103,22 +103,23 @@ final class PreservedInstancesFile {
 
     private void save(SortedMap<String, PreservedInstances> now) {
         JsonObject text = new JsonObject();
-        now.forEach((name, retained) -> text.add(name, write(retained)));
+        now.forEach((name, preserved) -> text.add(name, write(preserved)));
         try {
             AtomicFileWriter.put(List.of(new TextFile(
                     file, new GsonBuilder().setPrettyPrinting().create().toJson(text))));
             saved = now;
         } catch (IOException failure) {
-            LOG.log(System.Logger.Level.WARNING, "cannot save the retained instances: {0}", failure.toString());
+            LOG.log(System.Logger.Level.WARNING, "cannot save the preserved instances: {0}", failure.toString());
         }
     }
 
-    private static JsonObject write(PreservedInstances retained) {
+    private static JsonObject write(PreservedInstances preserved) {
         JsonObject instances = new JsonObject();
-        retained.instances()
+        preserved
+                .instances()
                 .forEach(instance -> instances.add(instance.id(), json(DiscoveryJsonCodec.encode(instance))));
-        return object("since", retained.since().toString())
-                .with("settings", json(DiscoveryJsonCodec.encode(retained.settings())))
+        return object("since", preserved.since().toString())
+                .with("settings", json(DiscoveryJsonCodec.encode(preserved.settings())))
                 .with("instances", instances)
                 .build();
     }
@@ -136,7 +137,7 @@ final class PreservedInstancesFile {
                     .forEach((service, json) -> found.put(service, read(service, json.getAsJsonObject())));
             return found;
         } catch (IOException | RuntimeException unusable) {
-            LOG.log(System.Logger.Level.WARNING, "cannot read the retained instances: {0}", unusable.toString());
+            LOG.log(System.Logger.Level.WARNING, "cannot read the preserved instances: {0}", unusable.toString());
             return new TreeMap<>();
         }
     }

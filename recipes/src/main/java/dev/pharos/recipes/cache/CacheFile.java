@@ -41,7 +41,7 @@ final class CacheFile {
     private static final System.Logger LOG = System.getLogger(CacheFile.class.getName());
     private static final long DELAY_SECONDS = 1;
 
-    /** Shorter than self-preservation, which ignores an older file. */
+    /** Shorter than the default duration of self-preservation, which ignores an older file. */
     private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(5);
 
     private static final byte[] MAGIC = "pharos-cache-1".getBytes(US_ASCII);

@@ -432,8 +432,8 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * Opens a cache that holds only the keys that fit its memory limit. While keys are omitted, the cache reloads the
-     * prefix periodically.
+     * Opens a cache that holds only the keys that fit its memory limit. While keys are omitted, the cache
+     * periodically looks for omitted keys that fit.
      */
     static PrefixCache openBounded(Client client, String prefix, Optional<Path> file, Admission admission) {
         return new PrefixCache(client, prefix, file.map(path -> new CacheFile(path, client)), admission);

@@ -9,13 +9,13 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -76,7 +76,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
     private static final Duration ROUTES_TIMEOUT = Duration.ofSeconds(30);
 
     /** The beans about which the application has been warned. */
-    private final Set<String> updatedInPlace = new HashSet<>();
+    private final Set<String> updatedInPlace = ConcurrentHashMap.newKeySet();
 
     private final ConfigurableApplicationContext context;
     private final Optional<ImportedConfig> imported;
