@@ -16,6 +16,7 @@ import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -121,6 +122,18 @@ final class RegistryReader {
                         && parse(pair.key(), KeyType.INSTANCE)
                                 .map(name -> toInstance(name, pair))
                                 .map(visitor::test)
+                                .orElse(true));
+    }
+
+    /** Like {@link #forEachInstance}, for the overrides of instances that are not registered. */
+    void forEachAbsentOverride(String service, BiPredicate<ParsedKey, EncodedKeyValue> visitor) {
+        keys.scan(
+                rangeOf(service, KeyType.OVERRIDE),
+                pair -> !keys.isOutOfTime()
+                        && parse(pair.key(), KeyType.OVERRIDE)
+                                .filter(name ->
+                                        keys.get(key(name, KeyType.INSTANCE)).isEmpty())
+                                .map(name -> visitor.test(name, pair))
                                 .orElse(true));
     }
 

@@ -1,7 +1,6 @@
 package dev.pharos.server.api.console.page;
 
 import dev.pharos.formats.internal.ConsumerAck;
-import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.InstanceOverride;
 import dev.pharos.formats.registry.InstanceStatus;
 import dev.pharos.formats.registry.InternalRegistryKeys;
@@ -14,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -102,22 +100,14 @@ final class ServiceCallers {
             return drains.size() < MAX_DRAINS;
         });
         // Consumers may still preserve an instance that the registry has lost.
-        request.keys().scan(registry.rangeOf(service, KeyType.OVERRIDE), pair -> {
-            registry.parse(pair.key(), KeyType.OVERRIDE)
-                    .filter(name -> isDrain(pair)
-                            && request.keys()
-                                    .get(registry.key(name, KeyType.INSTANCE))
-                                    .isEmpty())
-                    .ifPresent(name -> drains.put(name.id(), pair.modRevision()));
-            return drains.size() < MAX_DRAINS && !request.keys().isOutOfTime();
+        registry.forEachAbsentOverride(service, (name, pair) -> {
+            RegistryReader.decodeOverride(pair)
+                    .flatMap(InstanceOverride::status)
+                    .filter(InstanceStatus.DRAINING::equals)
+                    .ifPresent(draining -> drains.put(name.id(), pair.modRevision()));
+            return drains.size() < MAX_DRAINS;
         });
         return drains;
-    }
-
-    private static boolean isDrain(EncodedKeyValue override) {
-        return RegistryReader.decodeOverride(override)
-                .flatMap(InstanceOverride::status)
-                .equals(Optional.of(InstanceStatus.DRAINING));
     }
 
     private JsonBuilder describe(Caller caller, long newestDrain) {

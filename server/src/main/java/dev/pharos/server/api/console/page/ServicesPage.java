@@ -212,15 +212,9 @@ final class ServicesPage {
     /** An override stays while its instance is gone, and would surprise whoever starts the instance again. */
     private List<JsonBuilder> overridesWithoutInstance() {
         List<JsonBuilder> overrides = new ArrayList<>();
-        request.keys().scan(registry.rangeOf(service, KeyType.OVERRIDE), pair -> {
-            registry.parse(pair.key(), KeyType.OVERRIDE)
-                    .filter(name -> request.keys()
-                            .get(registry.key(name, KeyType.INSTANCE))
-                            .isEmpty())
-                    .ifPresent(name -> overrides.add(describe(name, Optional.of(pair))));
-            return overrides.size() < MAX_INSTANCES
-                    && !request.isFull()
-                    && !request.keys().isOutOfTime();
+        registry.forEachAbsentOverride(service, (name, pair) -> {
+            overrides.add(describe(name, Optional.of(pair)));
+            return overrides.size() < MAX_INSTANCES && !request.isFull();
         });
         return overrides;
     }
