@@ -61,7 +61,7 @@ public final class RegistryAccess {
 
     /** Checks whether this key can be written and read. Nothing is written, because the put is never reached. */
     public CompletableFuture<Void> checkWrite(String key, Duration timeout) {
-        AsyncKv kv = client.kv().async().withTimeout(timeout.dividedBy(2));
+        AsyncKv kv = client.kv().async().withTimeout(timeout);
         // The write comes first, because a denied read would recommend a permission that allows only reading.
         return kv.commit(Txn.of().otherwise(Put.of(key, "")))
                 .thenCompose(writable -> kv.get(Get.key(key)))

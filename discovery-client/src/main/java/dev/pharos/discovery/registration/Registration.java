@@ -307,8 +307,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     /**
      * Waits until consumers see the instance, with its port.
      *
-     * @throws DiscoveryException if the timeout elapses first. The message states the cause, which takes up to two more
-     *     seconds to determine
+     * @throws DiscoveryException if the timeout elapses first. The message states the cause, which takes up to four
+     *     more seconds to determine
      * @throws IllegalStateException if the registration is closed
      */
     public void awaitRegistered(Duration timeout) throws InterruptedException {
@@ -328,7 +328,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         }
     }
 
-    /** Determines why the instance is not registered. The future never fails, and completes within two seconds. */
+    /** Determines why the instance is not registered. The future never fails, and completes within four seconds. */
     public CompletableFuture<DiscoveryException> diagnose() {
         if (state() == RegistrationState.NO_PORT) {
             return CompletableFuture.completedFuture(new DiscoveryException(Reason.NO_PORT, problem()));
