@@ -105,6 +105,8 @@ final class FleetTest {
 
     @Test
     void a_drain_costs_one_write_for_each_member_however_many_follow() {
+        // Consumers would also acknowledge the removal of the last instance.
+        discovery.register(request.withId("staying")).registered().join();
         Registration registration = registered();
         IntStream.range(0, 12).forEach(i -> follow(cluster.member(i % 3).endpoint()));
         awaitFollowers(12);

@@ -71,9 +71,16 @@ final class ConsumerAckWriter {
     @GuardedBy("this")
     private final Map<ByteString, Status> rejections = new HashMap<>();
 
-    /** Groups to write at the next tick. */
+    /**
+     * Groups whose counts or names have changed since the last tick. They wait for one whole tick, because the
+     * consumers of a group acknowledge a drain one after the other, and only the last one should cause a write.
+     */
     @GuardedBy("this")
     private final Set<ConsumerGroup> changed = new LinkedHashSet<>();
+
+    /** Groups to write at the next tick. */
+    @GuardedBy("this")
+    private final Set<ConsumerGroup> due = new LinkedHashSet<>();
 
     @GuardedBy("this")
     private long lease = NO_LEASE;
@@ -129,6 +136,7 @@ final class ConsumerAckWriter {
     @GuardedBy("this")
     private void unschedule(ConsumerGroup group) {
         changed.remove(group);
+        due.remove(group);
         urgent.remove(group);
     }
 
@@ -155,7 +163,9 @@ final class ConsumerAckWriter {
                 }
             }
         }
-        urgent.addAll(changed);
+        urgent.addAll(due);
+        due.clear();
+        due.addAll(changed);
         changed.clear();
         write();
         long renewed = lease;

@@ -68,12 +68,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
     /** Each search has a connection to every other member. */
     private static final int MAX_SEARCHES = 32;
 
-    /**
-     * Stands for all addresses without a quota while authentication is disabled. If each of a thousand machines had its
-     * own key, each drain would cost a thousand writes.
-     */
     private final MemberContext member;
-
     private final KvOperations kv;
     private final LeaseOperations leases;
     private final DelegatedPrincipals principals;
