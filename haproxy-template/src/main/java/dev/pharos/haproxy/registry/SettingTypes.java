@@ -4,9 +4,7 @@ import static java.util.Map.entry;
 
 import dev.pharos.formats.registry.ServiceSettings;
 import dev.pharos.runtime.text.TerminalText;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -26,7 +24,6 @@ public final class SettingTypes {
     private static final int MAX_CHARS = 255;
     private static final int MAX_ITEMS = 100;
     private static final int MAX_SHOWN_CHARS = 40;
-    private static final int CHARS_PER_TYPO = 5;
 
     /** HAProxy counts milliseconds in 31 bits. */
     private static final long MAX_MILLIS = 24 * 86_400_000L;
@@ -116,7 +113,6 @@ public final class SettingTypes {
                 }
             } else if (type.accepts(value)) {
                 valid.put(name, value);
-
             } else if (!value.isEmpty()) {
                 onIgnored.accept("the setting %s is ignored: %s".formatted(name, explain(service, type, value)));
             }
@@ -126,11 +122,7 @@ public final class SettingTypes {
 
     /** Returns the setting that an unknown name resembles. This is only a hint, because templates may use any name. */
     public static Optional<String> findIntended(String name) {
-        return TYPES.keySet().stream()
-                .filter(known -> !TYPES.containsKey(name)
-                        && TerminalText.editDistance(known, name.toLowerCase(Locale.ROOT))
-                                <= known.length() / CHARS_PER_TYPO)
-                .min(Comparator.naturalOrder());
+        return TerminalText.findIntended(name, TYPES.keySet());
     }
 
     /** Doesn't show the values of raw and unknown settings, which may have passwords. */

@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The commands of {@code pharos services}. Those that list and show services and change their settings are here. */
 public final class ServiceCommands {
-    private static final List<String> DISCOVERY_SETTINGS =
-            List.of("self-preservation", "failover", "min-instances", "return-time");
-    private static final int CHARS_PER_TYPO = 5;
+    private static final String SELF_PRESERVATION = "self-preservation";
+    private static final List<String> DISCOVERY_SETTINGS = Stream.concat(
+                    Stream.of(SELF_PRESERVATION), FailoverPolicy.settingNames().stream())
+            .toList();
 
     private ServiceCommands() {}
 
@@ -180,12 +182,10 @@ public final class ServiceCommands {
 
     /** Templates may use any other name, so only a name that is very close to one of discovery's is rejected. */
     private static void requireNoTypo(String name, String value) {
-        for (String known : DISCOVERY_SETTINGS) {
-            int distance = TerminalText.editDistance(known, name);
-            if (distance > 0 && distance <= known.length() / CHARS_PER_TYPO && !value.isEmpty()) {
-                throw ExitException.badArguments(
-                        ByteText.ofUnicode("unknown setting " + name + "; did you mean " + known + "?"));
-            }
+        Optional<String> intended = TerminalText.findIntended(name, DISCOVERY_SETTINGS);
+        if (intended.isPresent() && !value.isEmpty()) {
+            throw ExitException.badArguments(
+                    ByteText.ofUnicode("unknown setting " + name + "; did you mean " + intended.get() + "?"));
         }
     }
 
@@ -199,7 +199,7 @@ public final class ServiceCommands {
 
     /** Consumers of the service would silently use the default instead of an invalid value. */
     private static void requireValidSelfPreservation(Map<String, String> changes) {
-        String fraction = changes.getOrDefault("self-preservation", "");
+        String fraction = changes.getOrDefault(SELF_PRESERVATION, "");
         if (!fraction.isEmpty() && !fraction.equals("off") && !fraction.matches("0(\\.\\d+)?|1(\\.0+)?")) {
             throw ExitException.badArguments(
                     "self-preservation must be off or a fraction from 0 to 1, such as 0.3: " + fraction);

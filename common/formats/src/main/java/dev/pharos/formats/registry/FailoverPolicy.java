@@ -52,6 +52,11 @@ public record FailoverPolicy(
         return names.size() <= MAX_SITES && names.stream().allMatch(SiteKeys::isName);
     }
 
+    /** Returns the names of the settings that concern sites. */
+    public static Set<String> settingNames() {
+        return RULES.keySet();
+    }
+
     /**
      * Returns the reason why a setting is invalid. The result is empty if the setting is valid or does not concern
      * sites.

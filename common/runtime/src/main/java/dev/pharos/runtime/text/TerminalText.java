@@ -1,7 +1,11 @@
 package dev.pharos.runtime.text;
 
 import dev.pharos.wire.internal.platform.Shell;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -11,6 +15,7 @@ import java.util.stream.Collectors;
  * need not know which parts of their text are untrusted.
  */
 public final class TerminalText {
+    private static final int CHARS_PER_TYPO = 5;
     private static final Pattern CONTROL = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
     private static final Pattern CONTROL_IN_LINES = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}&&[^\\n\\t]]");
 
@@ -53,6 +58,16 @@ public final class TerminalText {
                         .chars()
                         .mapToObj(unit -> "\\\\u%04x".formatted(unit))
                         .collect(Collectors.joining()));
+    }
+
+    /** Returns the known name that an unknown one is so close to that it is probably a misspelling. */
+    public static Optional<String> findIntended(String name, Collection<String> known) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        return known.contains(name)
+                ? Optional.empty()
+                : known.stream()
+                        .filter(each -> editDistance(each, lower) <= each.length() / CHARS_PER_TYPO)
+                        .min(Comparator.naturalOrder());
     }
 
     /** Returns the Levenshtein distance, with which a message can suggest the word that was meant. */
