@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -202,10 +201,11 @@ class OutageTest {
     }
 
     private static List<String> withoutNetwork(Path folder, String flag) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(Prerequisites.networkNamespace());
-        command.addAll(List.of("timeout", "60"));
-        command.addAll(TestJvm.program(AgentMain.class.getName()));
-        command.addAll(List.of("--endpoints=192.0.2.7:2379", "--listen-addr=off", "--data-dir=" + folder, flag));
-        return command;
+        return Prerequisites.withoutNetwork(
+                TestJvm.program(AgentMain.class.getName()),
+                "--endpoints=192.0.2.7:2379",
+                "--listen-addr=off",
+                "--data-dir=" + folder,
+                flag);
     }
 }

@@ -9,7 +9,6 @@ import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,10 +20,9 @@ final class LateNetworkTest {
 
     @Test
     void an_instance_gets_no_calls_until_its_machine_has_an_address() throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(Prerequisites.networkNamespace());
-        command.addAll(List.of("timeout", "120"));
-        command.addAll(TestJvm.command(Application.class.getName()));
-        command.add(Prerequisites.program("ip").toString());
+        List<String> command = Prerequisites.withoutNetwork(
+                TestJvm.command(Application.class.getName()),
+                Prerequisites.program("ip").toString());
 
         Process application =
                 new ProcessBuilder(command).redirectErrorStream(true).start();

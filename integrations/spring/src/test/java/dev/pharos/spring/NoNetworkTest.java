@@ -7,7 +7,6 @@ import dev.pharos.spring.internal.registration.PharosServiceRegistry;
 import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,9 +19,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 final class NoNetworkTest {
     @Test
     void an_application_starts_but_attracts_no_calls_to_a_loopback_address() throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(Prerequisites.networkNamespace());
-        command.addAll(List.of("timeout", "120"));
-        command.addAll(TestJvm.command(Application.class.getName()));
+        List<String> command = Prerequisites.withoutNetwork(TestJvm.command(Application.class.getName()));
 
         Process application =
                 new ProcessBuilder(command).redirectErrorStream(true).start();

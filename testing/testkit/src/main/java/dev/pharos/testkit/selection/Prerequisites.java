@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -54,11 +55,18 @@ public final class Prerequisites {
         return program.orElseThrow();
     }
 
-    /** Returns the beginning of a command that runs a program as root of a new network namespace without addresses. */
-    public static List<String> networkNamespace() throws IOException, InterruptedException {
-        List<String> command = List.of(program("unshare").toString(), "--map-root-user", "--net");
+    /**
+     * Returns a command that runs a program as root of a new network namespace without addresses. The program is ended
+     * after two minutes.
+     */
+    public static List<String> withoutNetwork(List<String> program, String... arguments)
+            throws IOException, InterruptedException {
+        List<String> command =
+                new ArrayList<>(List.of(program("unshare").toString(), "--map-root-user", "--net", "timeout", "120"));
         List<String> trial = Stream.concat(command.stream(), Stream.of("true")).toList();
         require(new ProcessBuilder(trial).start().waitFor() == 0, "the permission to create a network namespace");
+        command.addAll(program);
+        command.addAll(List.of(arguments));
         return command;
     }
 
