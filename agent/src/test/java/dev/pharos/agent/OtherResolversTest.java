@@ -115,10 +115,12 @@ class OtherResolversTest {
                         .contains("works"),
                 "user namespaces and the programs unshare and ip");
         TestAgent agent = TestAgent.in(folder);
+        String endpoint;
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"));
                 Client client = Client.connect(cluster.endpoint())) {
+            endpoint = cluster.endpoint();
             client.kv().put("discovery/orders/instances/a", "{host:'10.0.0.1',ports:{p:1}}");
-            AgentLifecycle running = agent.start(cluster.endpoint());
+            AgentLifecycle running = agent.start(endpoint);
             try (running) {
                 TestAgent.await(() -> assertThat(folder.resolve("data/copies/dc1.services"))
                         .content(ISO_8859_1)
@@ -129,7 +131,8 @@ class OtherResolversTest {
         String script = """
                 ip link set lo up && mount --bind "$1/resolv.conf" /etc/resolv.conf || exit
                 "$2/bin/java" -XX:TieredStopAtLevel=1 -cp "$3" dev.pharos.agent.AgentMain --dns-addr 53 \\
-                    --data-dir "$1/data" --services-dir "$1/services.d" --advertise-host 127.0.0.1 >"$1/log" 2>&1 &
+                    --endpoints "$4" --advertise-host 127.0.0.1 \\
+                    --data-dir "$1/data" --services-dir "$1/services.d" >"$1/log" 2>&1 &
                 until getent hosts orders || ! kill -0 $! || [ $SECONDS -gt 120 ]; do sleep 0.1; done
                 kill -9 $!""";
         assertThat(TestAgent.run(
@@ -141,7 +144,8 @@ class OtherResolversTest {
                         "script",
                         folder.toString(),
                         System.getProperty("java.home"),
-                        System.getProperty("java.class.path")))
+                        System.getProperty("java.class.path"),
+                        endpoint))
                 .containsPattern("10.0.0.1 +orders.service.pharos");
     }
 }
