@@ -36,6 +36,9 @@ final class HonestClient implements AutoCloseable {
      */
     private static final Duration LONGEST_STALL = Duration.ofSeconds(15);
 
+    /** The time for a series of requests, which must stay below those 30 seconds too. */
+    private static final Duration LONGEST_SERIES = Duration.ofSeconds(25);
+
     private static final String KEY = "honest";
 
     private final Ports ports;
@@ -176,9 +179,9 @@ final class HonestClient implements AutoCloseable {
         return nanos.size();
     }
 
-    /** Waits until {@link #answers} has reached a number, but at most as long as one request may take. */
+    /** Waits until {@link #answers} has reached a number, but at most for {@link #LONGEST_SERIES}. */
     synchronized void awaitAnswers(int count) throws InterruptedException {
-        long deadline = System.nanoTime() + LONGEST_STALL.toNanos();
+        long deadline = System.nanoTime() + LONGEST_SERIES.toNanos();
         while (nanos.size() < count && deadline - System.nanoTime() > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
         }
