@@ -320,6 +320,8 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
             pendingRequests.clear();
             isStallSuspected = false;
             endSearchIfIdle();
+            // An update that was in progress may have added connections.
+            endpoints.members().forEach(MemberConnection::close);
         });
         endpoints.members().forEach(MemberConnection::close);
     }

@@ -261,6 +261,18 @@ final class ActiveEndpointTest {
     }
 
     @Test
+    void a_member_list_that_arrives_during_the_close_leaves_no_connection() {
+        Endpoint added = Endpoint.parse("d:1");
+        scheduler.execute(() -> activeEndpoint.update(THREE, List.of(added)));
+
+        activeEndpoint.close();
+        scheduler.advance(Duration.ZERO);
+
+        assertThat(members).containsKey(added.text());
+        assertThat(members.values()).allMatch(FakeMember::isClosed);
+    }
+
+    @Test
     void an_outage_is_reported_once_for_all_waiting_calls() {
         await(activeEndpoint.findServing());
         setAllStates(State.DOWN);

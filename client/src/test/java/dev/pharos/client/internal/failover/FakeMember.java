@@ -25,6 +25,7 @@ final class FakeMember implements MemberConnection {
     private final List<ConnectListener> listeners = new ArrayList<>();
     private State state = State.SERVING;
     private boolean connected;
+    private boolean closed;
     private Object connectionId = new Object();
     private int attempts;
     private int questions;
@@ -131,6 +132,11 @@ final class FakeMember implements MemberConnection {
     @Override
     public void close() {
         connected = false;
+        closed = true;
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     @Override
