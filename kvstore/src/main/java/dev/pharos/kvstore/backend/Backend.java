@@ -32,14 +32,17 @@ public final class Backend implements RowReader, AutoCloseable {
     private final RocksDatabase database;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private final ReadOptions newest = new ReadOptions();
+    private final ReadOptions newestUncached = new ReadOptions().setFillCache(false);
     private final CompactRangeOptions compactionOptions = new CompactRangeOptions().setExclusiveManualCompaction(false);
     private final RocksRowReader rows;
+    private final RocksRowReader uncachedRows;
 
     private Backend(Path directory, RocksOptions rocksOptions, RocksDatabase database) {
         this.directory = directory;
         this.rocksOptions = rocksOptions;
         this.database = database;
         this.rows = new RocksRowReader(database, newest);
+        this.uncachedRows = new RocksRowReader(database, newestUncached);
     }
 
     /**
@@ -96,12 +99,20 @@ public final class Backend implements RowReader, AutoCloseable {
 
     @Override
     public BackendCursor scan(ColumnFamily family) {
-        return rows.scan(family);
+        return scannerOf(family).scan(family);
     }
 
     @Override
     public BackendCursor scan(ColumnFamily family, byte[] end) {
-        return rows.scan(family, end);
+        return scannerOf(family).scan(family, end);
+    }
+
+    /**
+     * A compaction, or a watch that resumes, passes over the history only once. Caching those blocks would evict the
+     * current rows, and make the member occupy the whole cache even if it has few keys.
+     */
+    private RocksRowReader scannerOf(ColumnFamily family) {
+        return family == ColumnFamily.HISTORY ? uncachedRows : rows;
     }
 
     public RowBatch newBatch() {
@@ -206,6 +217,7 @@ public final class Backend implements RowReader, AutoCloseable {
         database.close();
         compactionOptions.close();
         newest.close();
+        newestUncached.close();
         writeOptions.close();
         rocksOptions.close();
     }

@@ -116,6 +116,31 @@ final class BackendTest {
     }
 
     @Test
+    void a_scan_of_the_history_does_not_fill_the_cache() throws RocksDBException {
+        byte[] value = new byte[1 << 14];
+        int rows = 256;
+        try (Backend backend = open()) {
+            RowBatch batch = backend.newBatch();
+            for (int row = 0; row < rows; row++) {
+                batch.put(ColumnFamily.HISTORY, new byte[] {(byte) row}, value);
+            }
+            backend.write(batch);
+            backend.flush();
+            long before = backend.cachedBytes();
+
+            int scanned = 0;
+            try (BackendCursor cursor = backend.scan(ColumnFamily.HISTORY)) {
+                for (boolean onRow = cursor.seek(new byte[0]); onRow; onRow = cursor.next()) {
+                    scanned++;
+                }
+            }
+
+            assertThat(scanned).isEqualTo(rows);
+            assertThat(backend.cachedBytes() - before).isLessThan(value.length);
+        }
+    }
+
+    @Test
     void rows_are_sorted_by_unsigned_bytes() {
         try (Backend backend = open()) {
             for (int key : new int[] {0x80, 0x00, 0xff, 0x7f}) {
