@@ -116,7 +116,6 @@ public final class CompatibilityServer implements AutoCloseable {
 
     /** Limits the connections of both ports together, to leave the agent some file descriptors. */
     private static HttpService.Limits limits() {
-
         long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount() * 4 / 5
                 : MAX_CONNECTIONS;

@@ -405,7 +405,6 @@ class CoordinationTest extends ApplicationFixture {
     @Test
     @Tag("long")
     void a_cron_job_runs_once_for_each_tick_and_whenever_it_is_called() {
-
         start(Billing.class);
         Billing billing = start(Billing.class).getBean(Billing.class);
         long begin = Instant.now().getEpochSecond();

@@ -60,7 +60,6 @@ final class LeaseCommands {
 
     /** All keys of the lease are deleted in one revision, in key order. */
     private AppliedResult revoke(LeaseRevokeRequest request, CommandContext command) {
-
         for (Bytes key : leases.revoke(request.getID())) {
             command.txn().delete(KeyRange.single(key));
         }

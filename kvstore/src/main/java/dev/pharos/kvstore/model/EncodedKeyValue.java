@@ -183,7 +183,6 @@ public final class EncodedKeyValue {
 
     @Override
     public String toString() {
-
         return key() + "=" + value() + " create=" + metadata.createRevision() + " mod=" + metadata.modRevision()
                 + " version=" + metadata.version() + " lease=" + metadata.lease();
     }

@@ -277,7 +277,6 @@ public final class LeaderLatch implements AutoCloseable {
      * notice the shutdown, and may have passed the work to other threads, so it has to close the latch itself.
      */
     private synchronized CompletableFuture<Void> whenWorkEnded(QueuePosition position, CompletableFuture<?> requested) {
-
         if (isPolled || !listeners.isEmpty() || awaitingThread == null) {
             return SessionPositions.of(position.session()).whenIdle(this::leadingThreads);
         }

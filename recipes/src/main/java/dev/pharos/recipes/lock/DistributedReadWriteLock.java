@@ -43,7 +43,6 @@ public final class DistributedReadWriteLock {
     }
 
     public static DistributedReadWriteLock of(Session session, String name) {
-
         return new DistributedReadWriteLock(session, name);
     }
 

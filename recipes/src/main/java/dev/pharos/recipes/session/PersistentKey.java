@@ -301,7 +301,6 @@ public final class PersistentKey implements AutoCloseable {
     /** A new write may succeed although the last one failed. */
     @GuardedBy("this")
     private void writeNow() {
-
         delay.complete(null);
         write();
     }

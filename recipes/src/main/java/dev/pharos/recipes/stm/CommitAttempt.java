@@ -68,7 +68,6 @@ final class CommitAttempt {
     }
 
     private TxnResult commit(Txn txn, FairTurn turn) {
-
         if (isAppliedOnce()) {
             try {
                 return Futures.await(send(txn.and(turn.conditions(writes.keySet()))));

@@ -235,7 +235,6 @@ final class DistributedLockTest extends SharedServerTestBase {
 
     @Test
     void the_remedy_for_a_denied_fence_also_allows_writing_it() {
-
         assertThatThrownBy(DistributedLock.of(session, "unfenced")::tryAcquire)
                 .hasMessageContaining(
                         server.kind() == ServerKind.PHAROS

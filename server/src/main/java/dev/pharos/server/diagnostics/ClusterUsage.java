@@ -166,7 +166,6 @@ public final class ClusterUsage implements RequestHandler, AutoCloseable {
 
     /** Asks the reachable members for their traffic, watches and leases, with a timeout of a few seconds. */
     public Sum sumOfMembers(Window window, ClusterSnapshot cluster) {
-
         Map<ClusterMember, CompletableFuture<Optional<UsageTable>>> responses = new LinkedHashMap<>();
         for (ClusterMember each : member.applied().cluster().state().sorted()) {
             responses.put(

@@ -31,7 +31,6 @@ public record LocalMemberAddress(String name, String clientUrl, String peerUrl) 
 
     /** Chooses free ports for these members and reserves them. */
     static List<LocalMemberAddress> allocate(List<String> names, String... flags) {
-
         return names.stream()
                 .map(name -> new LocalMemberAddress(name, url(reservePort()), url(reservePort())).securedBy(flags))
                 .toList();

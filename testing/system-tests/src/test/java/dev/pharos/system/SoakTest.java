@@ -185,7 +185,6 @@ class SoakTest {
     }
 
     private void startCluster() throws IOException, InterruptedException {
-
         // The heap has a fixed size and is measured separately. Pages that it first uses late would look like a leak.
         cluster = resources.push(Cluster.init(directory, Map.of("PHAROS_JAVA_OPTS", "-XX:+AlwaysPreTouch")));
         // The first start of a tool creates its class archive, which must not count against a timeout.

@@ -24,7 +24,6 @@ public final class RankedEndpoints<M extends MemberConnection> {
     private volatile List<M> members = List.of();
 
     public RankedEndpoints(List<Endpoint> configured, Function<Endpoint, M> connector, long seed) {
-
         this.connector = connector;
         this.seed = seed;
         update(configured, List.of());

@@ -18,7 +18,6 @@ public final class DiskCache {
      * @param variant any other input that distinguishes this cache from others
      */
     public static Path pathOf(Path root, Client client, String application, Object variant) {
-
         String identity = List.of(
                         application,
                         InternalClients.namespace(client).prefix().toHex(),

@@ -285,7 +285,6 @@ public final class QueuePosition {
 
     /** At the limit, one last check makes the result that of the cluster, however short the timeout was. */
     private void check(Runnable afterRead) {
-
         boolean isLast = limit.isReached();
         Optional<Admission> admission = queue.admission().filter(rule -> isFirst || isLast);
         CompletableFuture<Optional<Blocker>> read =

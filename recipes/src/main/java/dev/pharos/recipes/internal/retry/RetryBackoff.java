@@ -33,7 +33,6 @@ public final class RetryBackoff {
      * attempt is likely to win, and a delay would only make what was read older.
      */
     public CompletableFuture<Void> next() {
-
         CompletableFuture<Void> end = new CompletableFuture<>();
         if (immediateRetriesLeft > 0) {
             immediateRetriesLeft--;

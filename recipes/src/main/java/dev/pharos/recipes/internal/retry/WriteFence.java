@@ -241,7 +241,6 @@ public final class WriteFence {
     }
 
     private CompletableFuture<?> invalidate(Ticket ticket) {
-
         Put put = Put.of(ticket.key(), "");
         Txn advance = Txn.when(ticket.isValid()).then(ticket.lease() == NO_LEASE ? put : put.withLease(ticket.lease()));
         return InternalKv.send(context.client.kv().async(), advance)

@@ -75,7 +75,6 @@ public final class PeerClient implements AutoCloseable {
 
     /** @param timeout for one request to one URL */
     public PeerClient(Duration timeout, TlsContext tls) {
-
         // The queue is bounded by the number of open requests, which the callers limit.
         this.threads = PeerThreads.newPool("peer-questions", THREADS, Integer.MAX_VALUE);
         this.timeout = timeout;

@@ -115,7 +115,6 @@ final class ServicesPage {
     }
 
     private boolean add(Instance instance) {
-
         List<String> labels = filter.isEmpty() ? List.of() : labels(instance);
         if (!filter.stream().allMatch(term -> !request.keys().isOutOfTime() && matches(labels, term))) {
             return true;
