@@ -7,6 +7,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
+import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.metrics.ClientMetrics.CallOutcome;
@@ -27,6 +28,7 @@ import dev.pharos.recipes.lock.ReentrantDistributedLock;
 import dev.pharos.recipes.queue.QueueOptions;
 import dev.pharos.recipes.queue.WorkQueue;
 import dev.pharos.recipes.session.Session;
+import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.recipes.topic.Topic;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
@@ -272,19 +274,56 @@ final class ProgressTest {
     }
 
     @Test
-    void a_loss_by_the_safety_margin_is_final() throws Exception {
+    void a_loss_by_the_safety_margin_precedes_the_end_of_the_lease_and_is_final() throws Exception {
         FaultInjectingProxy proxy = resources.push(FaultInjectingProxy.forServer(cluster.endpoint()));
         Session slow = resources.push(
-                Session.openRecovering(resources.push(orders.connect(proxy.endpoint())), Duration.ofSeconds(4)));
+                Session.openRecovering(resources.push(orders.connect(proxy.endpoint())), Duration.ofSeconds(6)));
         LockHandle handle = DistributedLock.of(slow, name)
-                .withSafetyMargin(Duration.ofSeconds(2))
+                .withSafetyMargin(Duration.ofSeconds(3))
                 .acquire(LONG);
+        KeepAliveLease lease = slow.lease();
         proxy.block();
         handle.lost().join();
+        assertThat(lease.remaining()).isPositive();
         proxy.heal();
         proxy.breakConnections();
-        Await.until(() -> slow.leaseAsync().join().remaining().toMillis() > 2200);
+        Await.until(() -> slow.leaseAsync().join().remaining().toMillis() > 3200);
         assertThat(handle.isHeld()).isFalse();
+    }
+
+    @Test
+    void waits_and_releases_end_with_the_lease_of_a_client_that_is_cut_off() throws Exception {
+        FaultInjectingProxy proxy = resources.push(FaultInjectingProxy.forServer(cluster.endpoint()));
+        Session cutOff = resources.push(
+                Session.openRecovering(resources.push(orders.connect(proxy.endpoint())), Duration.ofSeconds(3)));
+        DistributedLock remote = DistributedLock.of(cutOff, name);
+        LockHandle handle = remote.acquire(LONG);
+        CompletableFuture<LockHandle> waiter = remote.acquireAsync();
+        new PrefixKeys(other, name + "/").awaitCount(2);
+
+        proxy.dropRequests();
+
+        handle.closeAsync().join();
+        assertThatThrownBy(waiter::join).hasCauseInstanceOf(SessionLostException.class);
+        proxy.heal();
+    }
+
+    @Test
+    void a_contender_finds_its_key_after_a_lost_response() throws Exception {
+        FaultInjectingProxy proxy = resources.push(FaultInjectingProxy.forServer(cluster.endpoint()));
+        Session lossy = resources.push(Session.open(resources.push(orders.connect(proxy.endpoint())), LONG));
+        PrefixKeys keys = new PrefixKeys(other, name + "/");
+        proxy.dropResponsesAfter(name);
+        CompletableFuture<LockHandle> acquired = DistributedLock.of(lossy, name).acquireAsync();
+        keys.awaitCount(1);
+        long created = keys.list().get(0).createRevision();
+
+        proxy.heal();
+
+        try (LockHandle handle = acquired.join()) {
+            assertThat(handle.fencingToken()).isEqualTo(created);
+        }
+        assertThat(keys.list()).isEmpty();
     }
 
     @Test

@@ -85,7 +85,8 @@ final class DistributedLockTest extends SharedServerTestBase {
         assertThat(handle.isHeld()).isFalse();
         assertThat(keys.list()).isEmpty();
         assertThatThrownBy(() -> handle.commitAndRelease(Txn.of(Put.of("data", "2"))))
-                .isInstanceOf(LockLostException.class);
+                .isInstanceOf(LockLostException.class)
+                .hasMessageContaining("was released");
 
         Txn otherBranch = Txn.when(Compare.absent("data")).then(Put.of("data", "3"));
         assertThat(lock.acquire(LONG).commitAndReleaseAsync(otherBranch).join().succeeded())
@@ -103,7 +104,8 @@ final class DistributedLockTest extends SharedServerTestBase {
         LockHandle lost = lock.acquire(LONG);
         client.kv().delete(lost.key());
         assertThatThrownBy(lost.commitAndReleaseAsync(Txn.of(Put.of("data", "")))::join)
-                .hasCauseInstanceOf(LockLostException.class);
+                .hasCauseInstanceOf(LockLostException.class)
+                .hasMessageContaining("is lost");
         assertThat(client.kv().get("data")).isEmpty();
     }
 

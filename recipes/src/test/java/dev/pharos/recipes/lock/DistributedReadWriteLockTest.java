@@ -91,6 +91,18 @@ final class DistributedReadWriteLockTest extends SharedServerTestBase {
     }
 
     @Test
+    void a_writer_that_downgrades_after_a_long_time_notices_the_deletion_of_its_read_key() {
+        LockHandle writing = lock.writeLock().tryAcquire().orElseThrow();
+        // The session does this when the lock has been held for a second.
+        writing.position().watchKey();
+        try (LockHandle reading = lock.downgrade(writing)) {
+            assertThat(reading.isHeld()).isTrue();
+            client.kv().delete(reading.key());
+            reading.lost().join();
+        }
+    }
+
+    @Test
     void a_write_that_a_downgrade_overtakes_does_not_report_a_loss() {
         for (int i = 0; i < 20; i++) {
             LockHandle writing = lock.writeLock().tryAcquire().orElseThrow();

@@ -10,8 +10,10 @@ import dev.pharos.recipes.PrefixKeys;
 import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -124,6 +126,22 @@ final class ContenderQueueTest extends SharedServerTestBase {
         first.release().join();
         root.kv().compact(client.kv().put("other", "2").revision());
         assertThat(second.join().remaining()).isPositive();
+    }
+
+    @Test
+    void neither_the_session_nor_a_watch_retains_a_released_position() {
+        WeakReference<QueuePosition> released = new WeakReference<>(holdWatchAndRelease());
+        Await.until("the position is collected", () -> {
+            System.gc();
+            return released.refersTo(null);
+        });
+    }
+
+    private QueuePosition holdWatchAndRelease() {
+        QueuePosition position = queue.enter("").join();
+        position.watchKey();
+        position.release().join();
+        return position;
     }
 
     @Test

@@ -144,6 +144,20 @@ final class WriteFenceTest {
     }
 
     @Test
+    void a_late_request_does_not_take_a_lock_for_a_caller_that_has_given_up() throws InterruptedException {
+        DistributedLock lock = DistributedLock.of(open("root"), "app/report");
+        lock.acquire(LONG).close();
+        network.holdNextWrite();
+        assertThatThrownBy(lock::tryAcquire).isInstanceOf(CallFailedException.class);
+        // This attempt waits until the failed one has been cleaned up.
+        lock.tryAcquire().orElseThrow().close();
+
+        network.deliverAll();
+
+        assertThat(keys()).noneMatch(key -> key.startsWith("app/report/"));
+    }
+
+    @Test
     void a_write_that_was_overtaken_by_the_fence_of_another_one_is_sent_again() {
         Session session = open("root");
         long lease = session.leaseAsync().join().id();
