@@ -200,7 +200,6 @@ final class PassThroughCall extends LocalCall {
     @Override
     protected void onEnded() {
         if (method.is(Rpc.AUTHENTICATE)) {
-
             // The member may count a login that its client has abandoned.
             succeeded.completeExceptionally(
                     forwarded == null ? new CancellationException() : EtcdError.AUTH_FAILED.toException());

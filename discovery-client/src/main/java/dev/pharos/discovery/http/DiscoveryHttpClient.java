@@ -291,7 +291,6 @@ public final class DiscoveryHttpClient extends HttpClient {
         }
 
         private void sendToNext() {
-
             if (result.isDone()) {
                 return;
             }

@@ -166,7 +166,6 @@ final class OutageTest {
     @Test
     void overrides_remove_retained_instances_and_a_drain_is_acknowledged() throws Exception {
         try (Client client = Client.connect(endpoints().split(","))) {
-
             offer(client, "pair", A);
             offer(client, "pair", B);
             process.awaitServers("pair", Set.of("a", "b"));

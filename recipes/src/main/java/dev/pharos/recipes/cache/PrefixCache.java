@@ -555,7 +555,6 @@ public final class PrefixCache implements AutoCloseable {
         file.ifPresent(cacheFile -> cacheFile.schedule(this::toSave));
         listeners.forEach(listener -> callbacks.execute(() -> listener.accept(update)));
         if (isComplete) {
-
             setCurrentAt(openedAt);
             callbacks.execute(() -> ready.complete(update.after()));
         }

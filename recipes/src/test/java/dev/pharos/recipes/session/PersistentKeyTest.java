@@ -102,7 +102,6 @@ final class PersistentKeyTest extends OwnServerTestBase {
                 PersistentKey unchanged = PersistentKey.start(resuming, "a", "1");
                 PersistentKey updated = PersistentKey.start(resuming, "updated", "1");
                 PersistentKey deleted = PersistentKey.start(resuming, "deleted", "1")) {
-
             List<PersistentKey> keys = List.of(unchanged, updated, deleted);
             keys.forEach(key -> key.whenPresent().join());
             KeyValue before = stored();

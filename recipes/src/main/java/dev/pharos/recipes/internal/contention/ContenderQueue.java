@@ -114,7 +114,7 @@ public record ContenderQueue(
         return new ContenderQueue(session, name, kind, membership, keyPrefixes, Optional.of(rule), safetyMargin);
     }
 
-    /** The margin may be at most half of the session's TTL, because leases are renewed every third of it */
+    /** The margin may be at most half of the session's TTL, because leases are renewed every third of it. */
     public ContenderQueue withSafetyMargin(Duration margin) {
         if (margin.isNegative() || margin.multipliedBy(2).compareTo(session.ttl()) > 0) {
             throw new IllegalArgumentException("the safety margin must be between 0 and half of the session's TTL of "
@@ -158,7 +158,6 @@ public record ContenderQueue(
                 : InternalClients.dispatcher(session.client()).serialExecutor();
         CompletableFuture<Void> gate = SessionPositions.of(session).gate(kind, limit);
         if (!gate.isDone()) {
-
             detach(gate.thenRun(() -> enter(value, limit, result, mayRestart)));
             return;
         }

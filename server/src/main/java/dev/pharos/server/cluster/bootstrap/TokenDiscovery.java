@@ -125,7 +125,6 @@ final class TokenDiscovery implements AutoCloseable {
                 try {
                     return connection.call(KVGrpc::newBlockingStub, request);
                 } catch (StatusRuntimeException failure) {
-
                     // Try the next endpoint, or this one again after the backoff.
                     lastFailure = failure;
                 }

@@ -268,7 +268,6 @@ final class Program {
         }
 
         void grant() {
-
             call(
                     LeaseGrpc.getLeaseGrantMethod(),
                     LeaseGrantRequest.newBuilder().setTTL(fleet.ttl().toSeconds()),
