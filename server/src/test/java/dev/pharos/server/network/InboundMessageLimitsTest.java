@@ -159,7 +159,7 @@ final class InboundMessageLimitsTest {
         assertThat(FakeServer.kv(wellBehaved).range(range).getKvs(0).getVersion())
                 .isEqualTo(4);
         wellBehaved.shutdownNow();
-        assertThat(budget.heldBytes()).isZero();
+        Await.until(() -> budget.heldBytes() == 0);
     }
 
     private static PutRequest cutPut(int length) {
@@ -228,7 +228,8 @@ final class InboundMessageLimitsTest {
                 RawConnection middling = sendIncomplete(1_000_000);
                 RawConnection last = sendIncomplete(500_000)) {
             assertThat(readHeaders(large)).contains("grpc-status: 2", "etcdserver: too many requests");
-            assertThat(budget.heldBytes()).isLessThan(BUDGET_BYTES);
+            // The server sends the rejection before it reports the freed memory.
+            Await.until(() -> budget.heldBytes() < BUDGET_BYTES);
             PutRequest small =
                     PutRequest.newBuilder().setKey(FakeServer.bytes("k")).build();
             assertThat(FakeServer.kv(wellBehaved).put(small).hasHeader()).isTrue();
