@@ -61,7 +61,7 @@ public final class RangeReader {
     boolean allMatch(Predicate<EncodedKeyValue> test) {
         RevisionKeyIterator keys = iterate(query.range());
         try (KeyValueFetcher pairs = new KeyValueFetcher(snapshot, revision, Long.MAX_VALUE)) {
-            while (keys.next()) {
+            while (keys.nextWithoutKey()) {
                 if (!test.test(query.content() == Content.PAIRS ? pairs.read(keys) : keys.onlyNumbers())) {
                     return false;
                 }

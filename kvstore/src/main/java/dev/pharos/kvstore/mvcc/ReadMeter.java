@@ -30,8 +30,8 @@ public final class ReadMeter {
     }
 
     /** Counts a key of the index. */
-    public void visitKey(int keyLength) {
-        add(1L + keyLength / BYTES_PER_VISIT, 0);
+    void visitKey(int copiedBytes) {
+        add(1L + copiedBytes / BYTES_PER_VISIT, 0);
     }
 
     void readValue(int length) {

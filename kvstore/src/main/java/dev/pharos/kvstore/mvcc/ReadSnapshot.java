@@ -1,7 +1,6 @@
 package dev.pharos.kvstore.mvcc;
 
 import dev.pharos.kvstore.backend.RowReader;
-import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.index.KeyLookup;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -37,9 +36,9 @@ record ReadSnapshot(
                 index, rowReader, lookup, revision, settledRevision, compactRevision, newestCompactRevision, other);
     }
 
-    void countKey(IndexCursor key) {
+    void countKey(int copiedBytes) {
         if (meter != null) {
-            meter.visitKey(key.keyLength());
+            meter.visitKey(copiedBytes);
         }
     }
 

@@ -30,9 +30,18 @@ final class RevisionKeyIterator implements KeyState {
     }
 
     boolean next() {
+        return advance(true);
+    }
+
+    /** Like {@link #next}, for a caller that ignores the key, or pays for it as a part of its pair. */
+    boolean nextWithoutKey() {
+        return advance(false);
+    }
+
+    private boolean advance(boolean copiesKey) {
         boolean isNewest = revision == snapshot.revision();
         while (isNewest ? cursor.nextLive() : cursor.next()) {
-            snapshot.countKey(cursor);
+            snapshot.countKey(copiesKey ? cursor.keyLength() : 0);
             past = null;
             resolved = cursor.modifiedRevision() <= revision;
             if (resolved ? cursor.isLive() : wasAlive()) {

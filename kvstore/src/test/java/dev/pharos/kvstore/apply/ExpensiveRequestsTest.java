@@ -189,6 +189,21 @@ final class ExpensiveRequestsTest extends MachineFixture {
     }
 
     @Test
+    void compares_of_long_keys_cost_what_was_computed_for_them() {
+        fill();
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        for (int i = 0; i < 100; i++) {
+            txn.addCompare(compare("long/", CompareTarget.VERSION, CompareResult.NOT_EQUAL)
+                    .setRangeEnd(bytes("long0")));
+        }
+        long keysBefore = machine.machine().reads().keys();
+
+        machine.apply(command(txn.build()).setLimits(LIMITS));
+
+        assertThat(machine.machine().reads().keys() - keysBefore).isEqualTo(100 * LARGE_VALUES);
+    }
+
+    @Test
     void a_rejection_names_the_limit_and_keeps_new_members_from_replaying_it() {
         fill();
         assertThat(machine.applyOne(command(delete("small/1", "small/2")).setLimits(LIMITS))
