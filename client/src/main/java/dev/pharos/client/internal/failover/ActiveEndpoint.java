@@ -68,6 +68,8 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
     /** A check is scheduled, or an outage was reported recently. */
     private boolean isOutageCheckScheduled;
 
+    private boolean isClosed;
+
     /** @param onOutage called when no member has been found for some seconds, at most about once a minute */
     public ActiveEndpoint(RankedEndpoints<M> endpoints, FailoverContext context, Runnable onOutage) {
         this.endpoints = endpoints;
@@ -298,6 +300,9 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
 
     /** Replaces the endpoints. Calls move at the next failback. Call it on the scheduler. */
     public void update(List<Endpoint> configured, List<Endpoint> members) {
+        if (isClosed) {
+            return;
+        }
         endpoints.update(configured, members);
         M current = lastActive;
         if (current != null && !endpoints.members().contains(current)) {
@@ -317,6 +322,7 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
     public void close() {
         calls.forEach(TrackedCall::abort);
         context.scheduler().execute(() -> {
+            isClosed = true;
             pendingRequests.clear();
             isStallSuspected = false;
             endSearchIfIdle();

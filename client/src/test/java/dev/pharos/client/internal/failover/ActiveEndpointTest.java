@@ -273,6 +273,15 @@ final class ActiveEndpointTest {
     }
 
     @Test
+    void a_member_list_that_arrives_after_the_close_opens_no_connection() {
+        activeEndpoint.close();
+        scheduler.execute(() -> activeEndpoint.update(THREE, List.of(Endpoint.parse("d:1"))));
+        scheduler.advance(Duration.ZERO);
+
+        assertThat(members.values()).allMatch(FakeMember::isClosed);
+    }
+
+    @Test
     void an_outage_is_reported_once_for_all_waiting_calls() {
         await(activeEndpoint.findServing());
         setAllStates(State.DOWN);
