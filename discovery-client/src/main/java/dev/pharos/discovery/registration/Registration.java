@@ -101,7 +101,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     /** How long {@link #close} tries to write the status {@code DRAINING}, the search for a cause included. */
     private static final Duration DRAIN_WRITE_TIMEOUT = Duration.ofSeconds(5);
 
-    /** How long the registry is checked for the cause of a failure. */
+    /** The timeout of each of the two requests that look for the cause of a failure. */
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
     private static final String ID_TAKEN_MESSAGE = "another process has registered this id";
@@ -542,11 +542,11 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         CompletableFuture<Long> written = key.whenPresent();
         CompletableFuture<?> answered = CompletableFuture.anyOf(written, idTakenAfterClose)
                 .completeOnTimeout(null, DRAIN_WRITE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-        awaitUnlessRejected(answered, DRAIN_WRITE_TIMEOUT.minus(CHECK_TIMEOUT));
+        awaitUnlessRejected(answered, DRAIN_WRITE_TIMEOUT.minus(CHECK_TIMEOUT.multipliedBy(2)));
         String cause =
                 written.isDone() ? "its session has ended" : diagnose().join().getMessage();
         // The diagnosis ends early if the registry has just become reachable.
-        awaitUnlessRejected(answered, CHECK_TIMEOUT);
+        awaitUnlessRejected(answered, DRAIN_WRITE_TIMEOUT);
         if (written.isDone() && !written.isCompletedExceptionally()) {
             new ConsumerAckWaiter(written.join(), mode).await();
         } else if (!idTakenAfterClose.isDone() && !isIdTaken()) {
