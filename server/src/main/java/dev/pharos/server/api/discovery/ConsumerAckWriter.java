@@ -364,7 +364,7 @@ final class ConsumerAckWriter {
                     : new ConsumerAck(positions.firstKey().revision(), consumers, preserving, slowest);
         }
 
-        /** Whether an instance may depend on the next write. The counts and the names are only informational. */
+        /** Whether an instance may depend on the next write. The counts and the names may be two ticks late. */
         boolean isUrgent() {
             ConsumerAck desired = desired();
             return desired == null || written == null || desired.revision() > written.revision();
