@@ -17,6 +17,7 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.registration.Registration;
+import dev.pharos.discovery.registration.RegistrationState;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.lock.LockHandle;
 import dev.pharos.testkit.await.Await;
@@ -137,6 +138,7 @@ final class AppsCommandsTest {
     @Test
     void a_denied_registration_names_the_command_that_allows_it() throws Exception {
         Registration registration = add("portal", "").discovery().register("portal-admin", 8080, TIMEOUT);
+        Await.until(() -> registration.state() == RegistrationState.REJECTED);
 
         succeed(registration.diagnose().join().getMessage().replaceFirst(".* run: pharos ", ""));
 

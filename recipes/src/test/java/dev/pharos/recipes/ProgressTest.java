@@ -295,7 +295,7 @@ final class ProgressTest {
     void waits_and_releases_end_with_the_lease_of_a_client_that_is_cut_off() throws Exception {
         FaultInjectingProxy proxy = resources.push(FaultInjectingProxy.forServer(cluster.endpoint()));
         Session cutOff = resources.push(
-                Session.openRecovering(resources.push(orders.connect(proxy.endpoint())), Duration.ofSeconds(3)));
+                Session.openRecovering(resources.push(orders.connect(proxy.endpoint())), Duration.ofSeconds(6)));
         DistributedLock remote = DistributedLock.of(cutOff, name);
         LockHandle handle = remote.acquire(LONG);
         CompletableFuture<LockHandle> waiter = remote.acquireAsync();

@@ -80,7 +80,11 @@ class UnequalMembersTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void a_request_reaches_members_that_would_not_take_one_so_long_from_clients(int leader) {
-        try (ProcessCluster cluster = two(plain -> plain.withFlags("--max-request-bytes=25000000"), plain -> plain)) {
+        // New JVMs on a busy machine may pause for longer than the default timeout while they copy the request.
+        String timeout = "--election-timeout=3000";
+        try (ProcessCluster cluster = two(
+                first -> first.withFlags(timeout, "--max-request-bytes=25000000"),
+                second -> second.withFlags(timeout))) {
             ByteString value = ByteString.copyFrom(new byte[20_000_000]);
             ClusterProcessMember generous = cluster.members().get(0);
             PutRequest put = PutRequest.newBuilder()
