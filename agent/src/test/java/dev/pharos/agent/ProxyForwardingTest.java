@@ -34,6 +34,7 @@ import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.v3lockpb.LockGrpc;
 import dev.pharos.wire.proto.v3lockpb.LockRequest;
 import dev.pharos.wire.proto.v3lockpb.LockResponse;
+import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -42,7 +43,12 @@ import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.grpc.reflection.v1.ServerReflectionRequest;
+import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -118,6 +124,44 @@ final class ProxyForwardingTest {
                 }
             }
         };
+    }
+
+    /** gRPC closes a connection on which oversized trailers arrive, and all local clients share that of the agent. */
+    @Test
+    void errors_that_quote_a_long_request_do_not_break_the_streams_of_other_clients() throws Exception {
+        String longName = "%".repeat(7_000);
+        ServerReflectionRequest list =
+                ServerReflectionRequest.newBuilder().setListServices("*").build();
+        try (LocalCluster cluster = LocalCluster.start(folder);
+                TestProxy proxy = TestProxy.start(cluster.endpoint());
+                RawClient hostile = RawClient.connect(proxy.endpoint());
+                RawClient other = RawClient.connect(proxy.endpoint())) {
+            var stream =
+                    new RawClient.RawStream<>(other.channel(), ServerReflectionGrpc.getServerReflectionInfoMethod());
+            stream.send(list);
+            var services = stream.next();
+
+            assertThat(failureOfLongCheck(hostile, "grpc.health.v1.Health/Check"))
+                    .isEqualTo(Status.Code.NOT_FOUND);
+            assertThat(List.of("etcdserverpb.KV/" + longName, longName + "/Put", longName))
+                    .extracting(method -> failureOfLongCheck(hostile, method))
+                    .containsOnly(Status.Code.UNIMPLEMENTED);
+
+            stream.send(list);
+            assertThat(stream.next()).isEqualTo(services);
+        }
+    }
+
+    private static Status.Code failureOfLongCheck(RawClient client, String methodName) {
+        var method = HealthGrpc.getCheckMethod().toBuilder()
+                .setFullMethodName(methodName)
+                .build();
+        HealthCheckRequest check = HealthCheckRequest.newBuilder()
+                .setService("\u20ac".repeat(100_000))
+                .build();
+        Throwable failure = catchThrowable(
+                () -> ClientCalls.blockingUnaryCall(client.channel(), method, CallOptions.DEFAULT, check));
+        return Status.fromThrowable(failure).getCode();
     }
 
     /** A member that throttled the agent's connection would need more than two minutes for these requests. */

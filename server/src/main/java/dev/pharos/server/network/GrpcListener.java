@@ -6,6 +6,7 @@ import dev.pharos.runtime.budget.UnreadBytesLimit;
 import dev.pharos.server.config.ServerOptions.ServiceOptions.KeepAliveOptions;
 import dev.pharos.server.network.ListenerGroup.BoundListener;
 import dev.pharos.server.network.limits.ConnectionActivity;
+import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.internal.GrpcRejection;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
@@ -135,7 +136,7 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
 
         @Override
         public ServerMethodDefinition<?, ?> lookupMethod(String fullName, @Nullable String authority) {
-            Status rejection = rejectionOf(fullName);
+            Status rejection = ErrorExplanation.shorten(rejectionOf(fullName));
             var method = MethodDescriptor.newBuilder(LimitedCall.UNPARSED, LimitedCall.UNPARSED)
                     .setType(MethodDescriptor.MethodType.UNKNOWN)
                     .setFullMethodName(fullName)

@@ -1,6 +1,7 @@
 package dev.pharos.runtime.budget;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.internal.ExponentialBackoff;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
@@ -263,7 +264,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     @Override
     public synchronized void close(Status status, Metadata trailers) {
         isClosed = true;
-        super.close(status, trailers);
+        super.close(ErrorExplanation.shorten(status), trailers);
     }
 
     /**

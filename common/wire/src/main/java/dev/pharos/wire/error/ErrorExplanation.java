@@ -39,16 +39,44 @@ public final class ErrorExplanation {
     private static final int LOCALIZED_LOCALE = 1;
     private static final int LOCALIZED_MESSAGE = 2;
 
+    /** With these limits, the trailers fit into gRPC's default of 8 KiB even if each byte has to be escaped. */
+    private static final int MAX_DESCRIPTION_BYTES = 800;
+
+    private static final int MAX_EXPLANATION_BYTES = 2800;
+
     private ErrorExplanation() {}
 
-    /** Returns an exception with this status and explanation. An empty explanation adds no details. */
-    public static StatusRuntimeException attach(Status status, String explanation) {
+    /**
+     * Shortens a description that quotes a long request. A gRPC client closes the connection on which it receives
+     * oversized trailers, so one client of a proxy could otherwise fail the calls of all others.
+     */
+    public static Status shorten(Status status) {
+        String description = status.getDescription();
+        return description == null ? status : status.withDescription(shorten(description, MAX_DESCRIPTION_BYTES));
+    }
+
+    /** Omits the middle of a text, because its end often says what to do. */
+    private static String shorten(String text, int maxBytes) {
+        ByteString bytes = ByteString.copyFromUtf8(text);
+        if (bytes.size() <= maxBytes) {
+            return text;
+        }
+        // The margin is for the ellipsis, and for the replacement characters of a split code point.
+        int kept = maxBytes / 2 - 8;
+        return bytes.substring(0, kept).toStringUtf8() + "..."
+                + bytes.substring(bytes.size() - kept).toStringUtf8();
+    }
+
+    /** Returns an exception with this status and explanation, both shortened. An empty explanation adds no details. */
+    public static StatusRuntimeException attach(Status original, String explanation) {
+        Status status = shorten(original);
         if (explanation.isEmpty()) {
             return status.asRuntimeException();
         }
         UnknownFieldSet localized = UnknownFieldSet.newBuilder()
                 .addField(LOCALIZED_LOCALE, field(ByteString.copyFromUtf8("en")))
-                .addField(LOCALIZED_MESSAGE, field(ByteString.copyFromUtf8(explanation)))
+                .addField(
+                        LOCALIZED_MESSAGE, field(ByteString.copyFromUtf8(shorten(explanation, MAX_EXPLANATION_BYTES))))
                 .build();
         UnknownFieldSet any = UnknownFieldSet.newBuilder()
                 .addField(ANY_TYPE_URL, field(TYPE_URL))
