@@ -543,9 +543,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         CompletableFuture<?> answered = CompletableFuture.anyOf(written, idTakenAfterClose)
                 .completeOnTimeout(null, DRAIN_WRITE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         awaitUnlessRejected(answered, DRAIN_WRITE_TIMEOUT.minus(CHECK_TIMEOUT.multipliedBy(2)));
-        String cause =
-                written.isDone() ? "its session has ended" : diagnose().join().getMessage();
-        // The diagnosis ends early if the registry has just become reachable.
+        CompletableFuture<String> cause = written.isDone()
+                ? CompletableFuture.completedFuture("its session has ended")
+                : diagnose().thenApply(Throwable::getMessage);
         awaitUnlessRejected(answered, DRAIN_WRITE_TIMEOUT);
         if (written.isDone() && !written.isCompletedExceptionally()) {
             new ConsumerAckWaiter(written.join(), mode).await();
@@ -555,7 +555,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                     "{0} is stopping without a drain and may receive calls until its lease expires,"
                             + " because its status could not be written: {1}",
                     label,
-                    cause);
+                    cause.join());
         }
     }
 
