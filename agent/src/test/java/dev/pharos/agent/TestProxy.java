@@ -14,6 +14,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** The etcd endpoint of an agent in this JVM, without the agent's other parts. */
 record TestProxy(int port, int metricsPort, AgentLifecycle parts) implements AutoCloseable {
@@ -39,6 +40,7 @@ record TestProxy(int port, int metricsPort, AgentLifecycle parts) implements Aut
                                 .isEqualTo(200));
                 return new ServerProxy(
                         "127.0.0.1:" + agent.etcdPort(),
+                        OptionalLong.of(process.pid()),
                         () -> process.destroyForcibly().onExit().join());
             } catch (IOException failure) {
                 throw new UncheckedIOException(failure);

@@ -82,6 +82,13 @@ final class ThroughTheAgentTest {
                 "long");
     }
 
+    @Test
+    @Tag("long")
+    void closed_connections_are_not_kept() {
+        assertPasses(
+                selectMethod("dev.pharos.server.chaos.RandomInputTest", "closed_connections_are_not_kept"), "long");
+    }
+
     private static void assertPasses(DiscoverySelector tests, String tagExpression) {
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
         LauncherFactory.create()

@@ -1,6 +1,7 @@
 package dev.pharos.agent.etcd;
 
 import dev.pharos.agent.memory.AgentMemoryPlan;
+import dev.pharos.runtime.budget.ConnectionCloser;
 import dev.pharos.runtime.budget.FairReadHandler;
 import dev.pharos.runtime.budget.RequestFrameMeter;
 import dev.pharos.runtime.http.HttpService;
@@ -137,6 +138,7 @@ public final class ProxyListener {
                 ChannelHandler http2 =
                         InternalProtocolNegotiators.serverPlaintext().newHandler(grpc);
                 ctx.pipeline().addAfter(ctx.name(), null, new FairReadHandler(http2, System::nanoTime));
+                ConnectionCloser.ignoreCloseWhenClosed(ctx.channel());
                 ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.getDefault());
             } else {
                 InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(ctx.channel());

@@ -1,5 +1,6 @@
 package dev.pharos.server.network;
 
+import dev.pharos.runtime.budget.ConnectionCloser;
 import dev.pharos.runtime.budget.FairReadHandler;
 import dev.pharos.runtime.budget.RequestFrameMeter;
 import dev.pharos.runtime.budget.UnreadBytesLimit;
@@ -192,6 +193,7 @@ record GrpcListener(Server server, Optional<HttpConnectionGroup> http) implement
                     options.budget().memory(),
                     ConnectionActivity.of(connection)::tenant,
                     options.budget().onRejection());
+            ConnectionCloser.ignoreCloseWhenClosed(connection);
             grpc.decoder().frameListener(new GrpcRequestFilter(connection, grpc, options, limits.rejectionMemory()));
             return new FairReadHandler(plaintext.newHandler(grpc), System::nanoTime);
         }

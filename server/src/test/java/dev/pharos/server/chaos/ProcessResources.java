@@ -1,5 +1,7 @@
 package dev.pharos.server.chaos;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +23,12 @@ import java.util.stream.Stream;
 public record ProcessResources(
         long heapBytes, long directBytes, long residentBytes, int threads, int files, int sockets) {
     private static final Pattern HEAP = Pattern.compile("Total +\\d+ +(\\d+)");
+    private static final Pattern CONNECTIONS =
+            Pattern.compile("(\\d+) +\\d+ +io\\.netty\\S+\\.(Epoll|Nio)SocketChannel\\s");
+
+    /** The collector leaves some dead space in place, which newer JDKs list as objects. */
+    private static final Pattern DEAD_SPACE = Pattern.compile("(\\d+) +\\S*jdk\\.internal\\.vm\\.Filler");
+
     private static final Pattern DIRECT = Pattern.compile("Other \\(reserved=(\\d+)KB");
 
     /**
@@ -28,19 +36,26 @@ public record ProcessResources(
      * memory tracking.
      */
     public static ProcessResources of(TestServerProcess server) {
-        String report = jcmd(server, "GC.class_histogram\nVM.native_memory");
+        long pid = server.pid();
+        String report = jcmd(pid, "GC.class_histogram\nVM.native_memory");
         return new ProcessResources(
-                number(HEAP, report),
+                number(HEAP, report) - sum(DEAD_SPACE, report),
                 number(DIRECT, report) * 1024,
                 server.residentBytes(),
-                list(server, "task").size(),
-                list(server, "fd").size() - sockets(server),
-                sockets(server));
+                list(pid, "task").size(),
+                list(pid, "fd").size() - sockets(pid),
+                sockets(pid));
     }
 
-    public static int sockets(TestServerProcess server) {
-        return (int)
-                list(server, "fd").stream().filter(ProcessResources::isSocket).count();
+    /** Counts the connections, open or closed, that a full garbage collection cannot free. */
+    static long connectionsInHeap(long pid) {
+        String report = jcmd(pid, "GC.class_histogram");
+        assertThat(report).containsPattern(HEAP);
+        return sum(CONNECTIONS, report);
+    }
+
+    public static int sockets(long pid) {
+        return (int) list(pid, "fd").stream().filter(ProcessResources::isSocket).count();
     }
 
     private static boolean isSocket(Path open) {
@@ -51,9 +66,9 @@ public record ProcessResources(
         }
     }
 
-    private static List<Path> list(TestServerProcess server, String folder) {
+    private static List<Path> list(long pid, String folder) {
         Prerequisites.linux("/proc");
-        try (Stream<Path> entries = Files.list(Path.of("/proc/" + server.pid() + "/" + folder))) {
+        try (Stream<Path> entries = Files.list(Path.of("/proc/" + pid + "/" + folder))) {
             return entries.toList();
         } catch (IOException ended) {
             throw new UncheckedIOException(ended);
@@ -61,14 +76,14 @@ public record ProcessResources(
     }
 
     /** Runs diagnostic commands, one in each line. Each call starts a JVM, which costs more than the commands. */
-    private static String jcmd(TestServerProcess server, String commands) {
+    private static String jcmd(long pid, String commands) {
         try {
             Process jcmd = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "jcmd")
                                     .toString(),
                             "-J-XX:TieredStopAtLevel=1",
                             "-J-XX:+UseSerialGC",
-                            Long.toString(server.pid()),
+                            Long.toString(pid),
                             commands)
                     .redirectErrorStream(true)
                     .start();
@@ -84,6 +99,13 @@ public record ProcessResources(
             throw new AssertionError("no " + pattern + " in " + said);
         }
         return Long.parseLong(found.group(1));
+    }
+
+    private static long sum(Pattern pattern, String said) {
+        return pattern.matcher(said)
+                .results()
+                .mapToLong(found -> Long.parseLong(found.group(1)))
+                .sum();
     }
 
     @Override

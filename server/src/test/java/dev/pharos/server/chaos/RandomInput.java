@@ -1,5 +1,11 @@
 package dev.pharos.server.chaos;
 
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -22,6 +28,8 @@ public final class RandomInput {
     private static final List<String> TYPES = List.of(
             "application/grpc", "application/grpc", "application/json", "text/plain", "application/grpc+\u0001");
 
+    private static final int TIMEOUT_MILLIS = 100;
+
     private final SplittableRandom random;
 
     public RandomInput(SplittableRandom random) {
@@ -41,6 +49,26 @@ public final class RandomInput {
             default -> websocket(words);
         }
         return words.bytes();
+    }
+
+    /** Sends the next input and disconnects: immediately, with a reset, or after reading the response. */
+    void sendTo(int port) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.getOutputStream().write(next());
+            switch (random.nextInt(4)) {
+                case 0 -> socket.setSoLinger(true, 0);
+                case 1 -> socket.shutdownInput();
+                case 2 -> socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+                default -> {
+                    socket.shutdownOutput();
+                    socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+                }
+            }
+        } catch (SocketException | SocketTimeoutException resetOrSilent) {
+            // The server may do either. The next connection shows whether it still accepts any.
+            return;
+        }
     }
 
     private byte[] noise(int max) {

@@ -2,12 +2,9 @@ package dev.pharos.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.testkit.proxy.ServerProxy;
 import dev.pharos.testkit.selection.Campaigns;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.net.SocketException;
-import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +29,10 @@ class RandomInputTest {
     private static final int SECONDS = Campaigns.length(4, 60);
     private static final long SEED = Campaigns.seed(7);
     private static final int SPEAKERS = 4;
-    private static final int TIMEOUT_MILLIS = 100;
+
+    /** The server keeps the other client's writes, so they must be few enough not to look like a leak. */
+    private static final Duration WRITE_INTERVAL = Duration.ofMillis(100);
+
     private static final Duration TIMEOUT_WITH_CLOSING = Duration.ofSeconds(30);
 
     @TempDir
@@ -41,13 +41,14 @@ class RandomInputTest {
     @Test
     void nothing_is_left_behind_and_others_are_served() throws Exception {
         ServerSettings setting = ServerSettings.in(folder).fixedMemory();
+        int port = setting.ports().client();
         SplittableRandom random = new SplittableRandom(SEED);
         try (TestServerProcess server = TestServerProcess.start(setting)) {
-            serve(setting);
+            serve(port);
             int listening = ProcessResources.of(server).sockets();
-            sendFromManyThreads(setting, random, 3);
+            sendFromManyThreads(port, random, 3);
             ProcessResources before = atRest(server, listening);
-            int connections = sendFromManyThreads(setting, random, SECONDS);
+            int connections = sendFromManyThreads(port, random, SECONDS);
             ProcessResources after = atRest(server, listening);
             String seen = connections + " connections in " + SECONDS + " s; " + before + "; " + after;
             System.out.println("nonsense: " + seen);
@@ -60,38 +61,59 @@ class RandomInputTest {
         }
     }
 
+    /**
+     * No budget counts a closed connection, so not even a timer of a few seconds may refer to one. The agent's tests
+     * run this against its etcd endpoint, too.
+     */
+    @Test
+    void closed_connections_are_not_kept() throws Exception {
+        ServerSettings setting = ServerSettings.in(folder);
+        try (TestServerProcess server = TestServerProcess.start(setting);
+                ServerProxy proxy = ServerProxy.processInFrontOf(
+                        "127.0.0.1:" + setting.ports().client(), folder)) {
+            long pid = proxy.pid().orElse(server.pid());
+            serve(proxy.port());
+            int sockets = ProcessResources.sockets(pid);
+            sendFromManyThreads(proxy.port(), new SplittableRandom(SEED), Math.min(SECONDS, 10));
+            awaitSockets(pid, sockets);
+
+            assertThat(ProcessResources.connectionsInHeap(pid)).isLessThanOrEqualTo(sockets);
+        }
+    }
+
     /** Measures the server after both sides have closed the connections. */
     private static ProcessResources atRest(TestServerProcess server, int listening) {
-        long deadline = System.nanoTime() + TIMEOUT_WITH_CLOSING.toNanos();
-        while (ProcessResources.sockets(server) > listening) {
-            assertThat(System.nanoTime())
-                    .as("%d sockets, not %d", ProcessResources.sockets(server), listening)
-                    .isLessThan(deadline);
-            LockSupport.parkNanos(10_000_000);
-        }
+        awaitSockets(server.pid(), listening);
         return ProcessResources.of(server);
     }
 
-    private static void serve(ServerSettings setting) throws InterruptedException {
-        assertThat(new LargeValueLoad(setting.ports().client(), 10)
-                        .run(10, 1, 2)
-                        .answers())
-                .containsOnlyKeys("OK");
+    private static void awaitSockets(long pid, int expected) {
+        long deadline = System.nanoTime() + TIMEOUT_WITH_CLOSING.toNanos();
+        while (ProcessResources.sockets(pid) > expected) {
+            assertThat(System.nanoTime())
+                    .as("%d sockets, not %d", ProcessResources.sockets(pid), expected)
+                    .isLessThan(deadline);
+            LockSupport.parkNanos(10_000_000);
+        }
+    }
+
+    private static void serve(int port) throws InterruptedException {
+        assertThat(new LargeValueLoad(port, 10).run(10, 1, 2).answers()).containsOnlyKeys("OK");
     }
 
     /** Sends random input for some seconds, and returns the number of connections. */
-    private static int sendFromManyThreads(ServerSettings setting, SplittableRandom random, int seconds)
-            throws Exception {
+    private static int sendFromManyThreads(int port, SplittableRandom random, int seconds) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(SPEAKERS);
         try {
             long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
             List<Future<Integer>> speakers = new ArrayList<>();
             for (int i = 0; i < SPEAKERS; i++) {
                 SplittableRandom own = random.split();
-                speakers.add(threads.submit(() -> sendUntil(setting.ports().client(), own, end)));
+                speakers.add(threads.submit(() -> sendUntil(port, own, end)));
             }
             do {
-                serve(setting);
+                serve(port);
+                LockSupport.parkNanos(WRITE_INTERVAL.toNanos());
             } while (System.nanoTime() < end);
             return sum(speakers);
         } finally {
@@ -111,37 +133,9 @@ class RandomInputTest {
         RandomInput input = new RandomInput(random);
         int connections = 0;
         while (System.nanoTime() < end) {
-            sendAndDisconnect(port, input.next(), random);
+            input.sendTo(port);
             connections++;
         }
         return connections;
-    }
-
-    /** Sends the bytes and disconnects: immediately, with a reset, or after reading the response. */
-    private static void sendAndDisconnect(int port, byte[] words, SplittableRandom random) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
-            socket.getOutputStream().write(words);
-            switch (random.nextInt(4)) {
-                case 0 -> socket.setSoLinger(true, 0);
-                case 1 -> socket.shutdownInput();
-                case 2 -> readAll(socket);
-                default -> {
-                    socket.shutdownOutput();
-                    readAll(socket);
-                }
-            }
-        } catch (SocketException reset) {
-            // The server may reset the connection. The next connection shows whether it still accepts any.
-            return;
-        }
-    }
-
-    private static void readAll(Socket socket) throws IOException {
-        try {
-            socket.getInputStream().transferTo(java.io.OutputStream.nullOutputStream());
-        } catch (SocketTimeoutException silent) {
-            return;
-        }
     }
 }

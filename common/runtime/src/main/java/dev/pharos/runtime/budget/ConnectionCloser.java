@@ -1,11 +1,15 @@
 package dev.pharos.runtime.budget;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.io.IOException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /** Closes connections that must not continue. */
 public final class ConnectionCloser {
@@ -16,6 +20,21 @@ public final class ConnectionCloser {
         connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
     }
 
+    /** Closes a connection after a delay. If it ends earlier, the timer does not keep it in memory. */
+    public static void closeAfter(ChannelHandlerContext ctx, long millis) {
+        Future<?> timer = ctx.executor().schedule(() -> detach(ctx.close()), millis, TimeUnit.MILLISECONDS);
+        ctx.channel().closeFuture().addListener(closed -> timer.cancel(false));
+    }
+
+    /**
+     * Ignores requests to close a connection that is already closed. Netty makes such a request when a write fails
+     * because the client has gone. gRPC would start a graceful shutdown, whose timer keeps the connection in memory for
+     * ten seconds, while no budget counts it anymore. Call it when gRPC's place in the pipeline is reserved.
+     */
+    public static void ignoreCloseWhenClosed(Channel connection) {
+        connection.pipeline().addLast(new LateCloseHandler());
+    }
+
     /**
      * Surrounds an encoder with handlers that close the connection when a write fails. Netty does that only for I/O
      * errors. If it cannot allocate direct memory, it drops the data and sends what follows, which leaves a gap in the
@@ -24,6 +43,17 @@ public final class ConnectionCloser {
      */
     public static ChannelHandler[] closingOnFailure(ChannelHandler encoder) {
         return new ChannelHandler[] {new FailedWriteHandler(), encoder, new FailedWriteHandler()};
+    }
+
+    private static final class LateCloseHandler extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+            if (ctx.channel().isOpen()) {
+                detach(ctx.close(promise));
+            } else {
+                promise.trySuccess();
+            }
+        }
     }
 
     private static final class FailedWriteHandler extends ChannelOutboundHandlerAdapter {

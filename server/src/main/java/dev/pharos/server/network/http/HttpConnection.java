@@ -346,7 +346,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
         ctx.channel().config().setAutoRead(true);
         ctx.writeAndFlush(Unpooled.EMPTY_BUFFER)
                 .addListener(sent -> detach(((DuplexChannel) ctx.channel()).shutdownOutput()));
-        detach(ctx.executor().schedule(() -> detach(ctx.close()), LINGER_MILLIS, TimeUnit.MILLISECONDS));
+        ConnectionCloser.closeAfter(ctx, LINGER_MILLIS);
     }
 
     private void regulateReading(ChannelHandlerContext ctx) {
@@ -391,7 +391,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
             exchange.reportDisconnect();
             detach(ctx.close());
         } else if (decoder.undecodedBytes() > 0) {
-            detach(ctx.executor().schedule(() -> detach(ctx.close()), LAST_RESPONSES_MILLIS, TimeUnit.MILLISECONDS));
+            ConnectionCloser.closeAfter(ctx, LAST_RESPONSES_MILLIS);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.pharos.testkit.proxy;
 
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.ServiceLoader;
 import java.util.function.Function;
 
@@ -9,8 +10,13 @@ import java.util.function.Function;
  * its proxy provides a {@link Factory} as a service.
  *
  * @param endpoint where the test connects, as {@code host:port}
+ * @param pid the process of the proxy, if it has one of its own
  */
-public record ServerProxy(String endpoint, Runnable stop) implements AutoCloseable {
+public record ServerProxy(String endpoint, OptionalLong pid, Runnable stop) implements AutoCloseable {
+    public ServerProxy(String endpoint, Runnable stop) {
+        this(endpoint, OptionalLong.empty(), stop);
+    }
+
     /** Starts proxies. */
     public interface Factory {
         /** Returns when the proxy serves. */
