@@ -12,6 +12,7 @@ import com.google.protobuf.UnknownFieldSet;
 import dev.pharos.agent.RawClient.WatchStream;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.testkit.resource.ResourceStack;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.internal.RetryPolicy;
@@ -50,7 +51,11 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -150,6 +155,46 @@ final class ProxyForwardingTest {
             stream.send(list);
             assertThat(stream.next()).isEqualTo(services);
         }
+    }
+
+    @Test
+    void the_http_connections_of_the_endpoint_have_a_common_limit() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(folder);
+                TestProxy proxy = TestProxy.start(cluster.endpoint());
+                ResourceStack sockets = new ResourceStack()) {
+            Socket oldest = sockets.push(startRequest(proxy));
+            for (int i = 0; i < 300; i++) {
+                sockets.push(startRequest(proxy));
+            }
+
+            // Without the limit, the connection would stay open for 30 seconds.
+            oldest.setSoTimeout(20_000);
+            assertThat(oldest.getInputStream().read()).isNegative();
+        }
+    }
+
+    @Test
+    void abandoned_health_checks_do_not_block_the_pages_while_the_cluster_is_silent() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                TestProxy proxy = TestProxy.start("127.0.0.1:" + silent.getLocalPort())) {
+            // Together, these requests take more memory than the pages have.
+            byte[] headers = ("a:b\r\n".repeat(1000) + "\r\n").getBytes(StandardCharsets.US_ASCII);
+            for (int i = 0; i < 100; i++) {
+                try (Socket socket = startRequest(proxy)) {
+                    socket.getOutputStream().write(headers);
+                }
+            }
+
+            int port = URI.create("http://" + proxy.endpoint()).getPort();
+            assertThat(TestProxy.get(port, "/metrics").statusCode()).isEqualTo(200);
+        }
+    }
+
+    private static Socket startRequest(TestProxy proxy) throws IOException {
+        URI address = URI.create("http://" + proxy.endpoint());
+        Socket socket = new Socket(address.getHost(), address.getPort());
+        socket.getOutputStream().write("GET /health HTTP/1.1\r\n".getBytes(StandardCharsets.US_ASCII));
+        return socket;
     }
 
     private static Status.Code failureOfLongCheck(RawClient client, String methodName) {

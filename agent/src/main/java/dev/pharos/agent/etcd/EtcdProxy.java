@@ -1,6 +1,7 @@
 package dev.pharos.agent.etcd;
 
 import static dev.pharos.runtime.text.JsonBuilder.object;
+import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import dev.pharos.agent.etcd.ReadProbes.Consistency;
 import dev.pharos.agent.etcd.ReadProbes.Probe;
@@ -200,7 +201,7 @@ public final class EtcdProxy implements AutoCloseable {
 
     private CompletableFuture<Reply> page(Request request) {
         return switch (request.path()) {
-            case "/health", "/proxy/health" -> health();
+            case "/health", "/proxy/health" -> health(request);
             case "/metrics", "/proxy/metrics" ->
                 metrics().thenApplyAsync(own -> Reply.metrics(agentMetrics.get() + own));
             default ->
@@ -212,9 +213,11 @@ public final class EtcdProxy implements AutoCloseable {
     }
 
     /** A rejection also shows that the cluster works, as it does for {@code etcdctl endpoint health}. */
-    private CompletableFuture<Reply> health() {
+    private CompletableFuture<Reply> health(Request request) {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         upstream.loop().execute(() -> probes.ask(HEALTH, result -> reply.complete(healthOf(result))));
+        // During an outage the probe takes seconds, for which a waiting request would keep its memory.
+        detach(request.abandoned().thenRun(() -> reply.complete(Reply.empty(503))));
         return reply;
     }
 

@@ -4,6 +4,7 @@ import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.runtime.budget.ConnectionCloser;
 import dev.pharos.runtime.budget.FairReadHandler;
 import dev.pharos.runtime.budget.RequestFrameMeter;
+import dev.pharos.runtime.http.HttpConnections;
 import dev.pharos.runtime.http.HttpService;
 import io.grpc.HandlerRegistry;
 import io.grpc.Server;
@@ -58,9 +59,9 @@ public final class ProxyListener {
             throws IOException {
         Pings pings = options.pings();
         CallLimits limits = new CallLimits(memory, options.maxRequestBytes(), loop);
+        Negotiator negotiator = new Negotiator(options.tls(), HttpConnections.forPages(), pages, limits);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
-                        options.address(),
-                        InternalNettyServerCredentials.create(new Negotiator(options.tls(), pages, limits)))
+                        options.address(), InternalNettyServerCredentials.create(negotiator))
                 .channelType(NioServerSocketChannel.class)
                 .bossEventLoopGroup(loop)
                 .workerEventLoopGroup(loop)
@@ -86,7 +87,8 @@ public final class ProxyListener {
         return time.isZero() ? Long.MAX_VALUE : time.toNanos();
     }
 
-    private record Negotiator(Optional<ProxyTls> tls, HttpService.Handler pages, CallLimits limits)
+    private record Negotiator(
+            Optional<ProxyTls> tls, HttpConnections pageConnections, HttpService.Handler pages, CallLimits limits)
             implements InternalProtocolNegotiator.ProtocolNegotiator {
         @Override
         public AsciiString scheme() {
@@ -142,7 +144,7 @@ public final class ProxyListener {
                 ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.getDefault());
             } else {
                 InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(ctx.channel());
-                HttpService.serve(ctx.pipeline(), negotiator.pages());
+                HttpService.serve(ctx.pipeline(), negotiator.pageConnections(), negotiator.pages());
             }
             ctx.pipeline().remove(this);
         }

@@ -38,7 +38,7 @@ public final class HttpConnections {
     }
 
     /** Creates the connections of a listener that serves a few pages. */
-    static HttpConnections forPages() {
+    public static HttpConnections forPages() {
         return new HttpConnections(HttpService.Limits.PAGES, new FairBudget(PAGES_BYTES));
     }
 

@@ -165,9 +165,9 @@ public final class HttpService implements AutoCloseable {
         return new NioEventLoopGroup(1, new DefaultThreadFactory("http", true));
     }
 
-    /** Serves a page on a connection of another listener, which must limit their number. */
-    public static void serve(ChannelPipeline pipeline, Handler handler) {
-        HttpExchange.install(pipeline, Limits.PAGES, HttpConnections.forPages().admit(pipeline.channel()), handler);
+    /** Serves a connection of another listener. Call it on the event loop that owns the connections. */
+    public static void serve(ChannelPipeline pipeline, HttpConnections connections, Handler handler) {
+        HttpExchange.install(pipeline, connections.limits(), connections.admit(pipeline.channel()), handler);
     }
 
     public int port() {
