@@ -18,6 +18,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +34,12 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     private final MethodDescriptor<Message, Message> method;
     private final Message prototype;
     private final ClientCall<Message, Message> call;
-    private final GatewayResponse response;
     private final int maxMessageBytes;
     private final int maxOperations;
     private final JsonObjectSplitter input = new JsonObjectSplitter();
-    private final Runnable drained;
+
+    /** Null when gRPC has ended the call. A service may still work on it, and must not keep the connection. */
+    private @Nullable Client client;
 
     /** Releases the memory of a single response. */
     private Runnable releaseMemory = () -> {};
@@ -50,6 +52,9 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     private boolean closed;
     private boolean requestPending;
 
+    /** The parts of the call that refer to its connection. */
+    private record Client(GatewayResponse response, Runnable drained) {}
+
     private GatewayCall(
             Settings settings,
             MethodDescriptor<Message, Message> method,
@@ -58,8 +63,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
             Runnable drained) {
         this.method = method;
         this.prototype = prototype(method);
-        this.response = response;
-        this.drained = drained;
+        this.client = new Client(response, drained);
         this.maxMessageBytes = settings.maxMessageBytes();
         this.maxOperations = settings.maxOperations();
         MethodDescriptor<Message, Message> called = method.getType().serverSendsOneMessage()
@@ -171,7 +175,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
 
     /** The response can accept more data again. */
     void onWritable() {
-        if (requestPending && response.isWritable()) {
+        if (requestPending && !closed && response().isWritable()) {
             requestPending = false;
             call.request(1);
         }
@@ -220,7 +224,9 @@ final class GatewayCall extends ClientCall.Listener<Message> {
         } catch (InvalidJsonException malformed) {
             endRequests();
         }
-        drained.run();
+        if (client != null) {
+            client.drained().run();
+        }
     }
 
     private Message read(String object) {
@@ -254,9 +260,9 @@ final class GatewayCall extends ClientCall.Listener<Message> {
             releaseMemory.run();
             call.cancel("rejected by the gateway", null);
             if (hasSingleRequest()) {
-                response.reject(status);
+                response().reject(status);
             } else {
-                response.close(status, "");
+                response().close(status, "");
             }
         }
     }
@@ -272,8 +278,8 @@ final class GatewayCall extends ClientCall.Listener<Message> {
             releaseMemory.run();
             return;
         }
-        respondOrAbort(() -> response.send(message, releaseMemory));
-        if (response.isWritable()) {
+        respondOrAbort(() -> response().send(message, releaseMemory));
+        if (response().isWritable()) {
             call.request(1);
         } else {
             requestPending = true;
@@ -286,8 +292,13 @@ final class GatewayCall extends ClientCall.Listener<Message> {
             closed = true;
             input.clear();
             Status result = memoryError == null ? status : memoryError;
-            respondOrAbort(() -> response.close(result, ErrorExplanation.find(status, trailers)));
+            respondOrAbort(() -> response().close(result, ErrorExplanation.find(status, trailers)));
         }
+        client = null;
+    }
+
+    private GatewayResponse response() {
+        return Objects.requireNonNull(client).response();
     }
 
     private void respondOrAbort(Runnable respond) {
@@ -298,7 +309,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
             input.clear();
             releaseMemory.run();
             call.cancel("no direct memory for the response", null);
-            response.abort();
+            response().abort();
         }
     }
 
