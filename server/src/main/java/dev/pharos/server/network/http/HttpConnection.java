@@ -7,6 +7,7 @@ import dev.pharos.server.network.http.HttpServerExchange.ProtocolUpgrade;
 import dev.pharos.server.network.limits.ConnectionActivity;
 import dev.pharos.server.network.limits.ReceiveAccount;
 import dev.pharos.server.network.limits.ReceiveBudget;
+import dev.pharos.wire.internal.FairBudget.Account;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
@@ -86,6 +87,12 @@ public final class HttpConnection extends ChannelDuplexHandler {
      * never end, and the unread requests hide whether the client is still connected.
      */
     private static final int LAST_RESPONSES_MILLIS = 5_000;
+
+    /** The heap memory of a closed connection with TLS, without its request. */
+    private static final int CONNECTION_BYTES = 12 * 1024;
+
+    /** Longer than a handler waits with the default timeouts. */
+    private static final int ABANDONED_SECONDS = 30;
 
     private final RequestHandler handler;
     private final ReceiveBudget budget;
@@ -246,6 +253,10 @@ public final class HttpConnection extends ChannelDuplexHandler {
             reject(ctx, error.get());
             return;
         }
+        if (budget.hasTooManyAbandoned(ctx.channel().remoteAddress())) {
+            reject(ctx, "503 Service Unavailable: this address has abandoned too many requests; retry later");
+            return;
+        }
         HttpServerExchange started = new HttpServerExchange(ctx, request, new ExchangeConnection(ctx));
         exchange = started;
         if (closing) {
@@ -311,7 +322,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
         HttpServerExchange broken = exchange;
         exchange = null;
         if (broken != null) {
-            broken.reportDisconnect();
+            abandon(ctx, broken);
         }
         if (broken == null || !broken.hasBegun()) {
             detach(ctx.write(rejection(text)));
@@ -425,10 +436,27 @@ public final class HttpConnection extends ChannelDuplexHandler {
     public void channelInactive(ChannelHandlerContext ctx) {
         lingering = true;
         if (exchange != null) {
-            exchange.reportDisconnect();
+            abandon(ctx, exchange);
             exchange = null;
         }
         ctx.fireChannelInactive();
+    }
+
+    /**
+     * A handler that waits for a quorum or a password check keeps the request, and with it the connection. Both stay
+     * charged until it responds. A handler may also drop the request silently, so the charge has a time limit.
+     */
+    private void abandon(ChannelHandlerContext ctx, HttpServerExchange abandoned) {
+        abandoned.reportDisconnect();
+        if (!abandoned.hasBegun() && !abandoned.isResponseEnded()) {
+            Account memory = budget.openAbandoned(abandoned.remoteAddress());
+            memory.charge(CONNECTION_BYTES + abandoned.headBytes());
+            ScheduledFuture<?> expiry = ctx.executor().schedule(memory::close, ABANDONED_SECONDS, TimeUnit.SECONDS);
+            abandoned.beforeResponse(() -> {
+                expiry.cancel(false);
+                memory.close();
+            });
+        }
     }
 
     @Override

@@ -74,6 +74,7 @@ public final class HttpServerExchange {
     private final Connection connection;
     private final ResponseHeaders responseHeaders = new ResponseHeaders();
     private ExchangeListener listener = ExchangeListener.IGNORING;
+    private Runnable beforeResponse = () -> {};
     private boolean keepAlive;
     private boolean bodyRead;
     private boolean started;
@@ -168,6 +169,7 @@ public final class HttpServerExchange {
     }
 
     private void respondOnLoop(CompleteHttpResponse httpResponse, Runnable onSent) {
+        beforeResponse.run();
         if (started || ended || !ctx.channel().isActive()) {
             httpResponse.body().release();
             onSent.run();
@@ -212,6 +214,7 @@ public final class HttpServerExchange {
 
     /** Starts a response of unknown length. */
     public void startResponse(int status, Map<String, String> headers) {
+        beforeResponse.run();
         started = true;
         completeHeaders(headers);
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, statusOf(status));
@@ -270,6 +273,7 @@ public final class HttpServerExchange {
 
     /** Aborts the response by closing the connection, so that the client notices that it is incomplete. */
     public void abort() {
+        beforeResponse.run();
         markEnded();
         detach(ctx.close());
     }
@@ -403,6 +407,11 @@ public final class HttpServerExchange {
     long discard(int bytes) {
         discardedBytes += bytes;
         return discardedBytes;
+    }
+
+    /** Sets an action for each attempt of the handler to respond or to abort, even if the client is gone. */
+    void beforeResponse(Runnable action) {
+        beforeResponse = action;
     }
 
     void reportDisconnect() {

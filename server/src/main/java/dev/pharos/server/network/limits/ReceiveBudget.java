@@ -1,8 +1,10 @@
 package dev.pharos.server.network.limits;
 
 import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.internal.Tenant;
 import io.netty.channel.Channel;
+import java.net.SocketAddress;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 
@@ -35,6 +37,24 @@ public record ReceiveBudget(FairBudget memory, LongConsumer onRejection) {
     /** Creates the account of a connection whose tenant may become known later. */
     public ReceiveAccount open(Channel connection, Runnable reject) {
         return new ReceiveAccount(this, ConnectionActivity.of(connection)::tenant, connection.eventLoop(), reject);
+    }
+
+    /**
+     * Opens an account for a request that a handler still holds after its client has left. The handler ends by itself,
+     * and an account without an eviction would have others evicted in its place.
+     */
+    public Account openAbandoned(SocketAddress client) {
+        return memory.open(new Tenant(Tenant.Kind.CONNECTIONS, Tenant.of(client).toString()))
+                .evictableBy(() -> {});
+    }
+
+    /** Returns whether the abandoned requests of an address hold more than its share. */
+    public boolean hasTooManyAbandoned(SocketAddress client) {
+        if (heldBytes() == 0) {
+            return false;
+        }
+        Account abandoned = openAbandoned(client);
+        return abandoned.tenantBytes() > 0 && abandoned.isOverdrawn();
     }
 
     /** The number of bytes that are counted now. */
