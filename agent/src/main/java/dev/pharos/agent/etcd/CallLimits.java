@@ -66,6 +66,7 @@ final class CallLimits implements ServerInterceptor {
         this.budgets = new ChargedCall.Budgets(
                 memory.endpointCalls(maxRequestBytes),
                 memory.budget().releaseReserve(),
+                memory.closedConnections(),
                 memory.endpointBuffers(),
                 response -> ((byte[]) response).length);
     }
@@ -78,7 +79,7 @@ final class CallLimits implements ServerInterceptor {
             abort(connection);
             return;
         }
-        Account frames = budgets.calls().open(own.tenant(), client).evictableWith(own);
+        Account frames = budgets.calls().open(own.tenant(), connection).evictableWith(own);
         Account waitingCalls = connectionMemory.open(own.tenant(), client);
         connections.put(client, connection);
         connection.closeFuture().addListener(closed -> {
@@ -157,12 +158,10 @@ final class CallLimits implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         SocketAddress client = Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+        Channel connection = connections.get(client);
         ChargedCall<Q, A> charged = new ChargedCall<>(
-                call,
-                Tenant.of(client),
-                budgets,
-                new ChargedCall.Transport(client, loop, () -> abort(connections.get(client))));
-        charged.evictableBy(() -> abort(connections.get(client)));
+                call, Tenant.of(client), budgets, new ChargedCall.Transport(connection, loop, () -> abort(connection)));
+        charged.evictableBy(() -> abort(connection));
         if (!charged.tryAdmit(headers)) {
             close(call, overdrawn());
             return new ServerCall.Listener<>() {};

@@ -129,6 +129,11 @@ public final class AgentMemoryPlan implements AutoCloseable {
         return budget.share("endpoint-connections", HEAP / 4);
     }
 
+    /** Closed connections that stay in the heap because a cancelled call still waits for the cluster. */
+    public FairBudget closedConnections() {
+        return budget.share("closed-connections", HEAP / 8);
+    }
+
     /** The open calls of the etcd endpoint with their requests; enough for several of the largest. */
     public FairBudget endpointCalls(int maxRequestBytes) {
         return budget.share("endpoint-calls", Math.min(HEAP / 3, Math.max(CALL_BYTES, 6L * maxRequestBytes)));

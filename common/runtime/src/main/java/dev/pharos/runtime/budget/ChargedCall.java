@@ -14,6 +14,7 @@ import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,23 +57,32 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
      *
      * @param calls heap memory for open calls and what they hold
      * @param releases the reserve for calls that release something although their share is full
+     * @param closedConnections heap memory for the closed connections that cancelled calls keep
      * @param unsent native memory for the responses of streams
      * @param responseBytes returns the length of a response
      */
     public record Budgets(
-            FairBudget calls, FairBudget releases, FairBudget unsent, ToLongFunction<Object> responseBytes) {}
+            FairBudget calls,
+            FairBudget releases,
+            FairBudget closedConnections,
+            FairBudget unsent,
+            ToLongFunction<Object> responseBytes) {}
 
     /**
      * The transport of a call.
      *
-     * @param connection the same object for all calls of a connection
+     * @param connection null for a call inside the process, or if the connection is gone
      * @param loop the event loop of the connection
      * @param reset ends the call and drops its unsent responses, on the loop; null for a call inside the process
      */
     public record Transport(
-            Object connection,
+            @Nullable Channel connection,
             ScheduledExecutorService loop,
-            @Nullable Runnable reset) {}
+            @Nullable Runnable reset) {
+        private boolean isInProcess() {
+            return reset == null;
+        }
+    }
 
     /**
      * Streams, waiting calls and other calls count as three connections. The calls that end a wait can thus continue
@@ -82,6 +92,13 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private final Budgets budgets;
     private final Transport transport;
+
+    /** Identifies the share of the call's connection. */
+    private final Object connection;
+
+    /** Pays for a closed connection. Anonymous clients pay by address, so that one cannot block the logins of all. */
+    private final Tenant caller;
+
     private final Account memory;
     private final boolean mayRelease;
 
@@ -102,17 +119,22 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     @GuardedBy("this")
     private boolean isClosed;
 
+    /** Null unless work continues after the end of the call. */
+    @GuardedBy("this")
+    private @Nullable CancelledCalls cancelled;
+
     public ChargedCall(ServerCall<Q, A> call, Tenant tenant, Budgets budgets, Transport transport) {
         super(call);
         this.budgets = budgets;
         this.transport = transport;
+        this.connection = Objects.requireNonNullElse(transport.connection(), call);
+        this.caller = tenant.isAnonymous() ? new Tenant(Tenant.Kind.ADDRESS, tenant.name()) : tenant;
         boolean isUnary = call.getMethodDescriptor().getType().serverSendsOneMessage();
 
         Optional<Rpc> rpc = Rpc.named(call.getMethodDescriptor().getFullMethodName());
         boolean mayWait = rpc.isPresent() && rpc.get().has(Rpc.Trait.WAITS);
         this.mayRelease = rpc.isPresent() && rpc.get().mayRelease();
-        this.memory = budgets.calls()
-                .open(tenant, isUnary ? new UnaryCalls(transport.connection(), mayWait) : transport.connection());
+        this.memory = budgets.calls().open(tenant, isUnary ? new UnaryCalls(connection, mayWait) : connection);
         this.stream = isUnary ? null : new ResponseStream();
     }
 
@@ -152,11 +174,26 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** Charges for the open call. If the tenant has no room for it, the caller must close the call. */
     public boolean tryAdmit(Metadata headers) {
         long callBytes = Math.max(CALL_BYTES, stream == null ? budgets.calls().capacityBytes() / MAX_UNARY_CALLS : 0);
-        long bytes = callBytes + Objects.requireNonNullElse(getAuthority(), "").length();
+        long headerBytes = heapBytesOf(headers);
+        return (!keepsTooManyConnections() && memory.tryCharge(callBytes + headerBytes))
+                || tryChargeReserve(CALL_BYTES + headerBytes);
+    }
+
+    public long heapBytesOf(Metadata headers) {
+        long bytes = Objects.requireNonNullElse(getAuthority(), "").length();
         for (byte[] part : InternalMetadata.serialize(headers)) {
             bytes += 2L * part.length + 16;
         }
-        return memory.tryCharge(bytes) || tryChargeReserve(bytes - callBytes + CALL_BYTES);
+        return bytes;
+    }
+
+    /** Returns whether the caller's earlier calls keep more closed connections than its share allows. */
+    public boolean keepsTooManyConnections() {
+        if (budgets.closedConnections().usedBytes() == 0) {
+            return false;
+        }
+        Account closed = budgets.closedConnections().open(caller);
+        return closed.tenantBytes() > 0 && closed.isOverdrawn();
     }
 
     private synchronized boolean tryChargeReserve(long bytes) {
@@ -164,7 +201,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             return false;
         }
         if (reserve == null) {
-            reserve = budgets.releases().open(memory.tenant(), transport.connection());
+            reserve = budgets.releases().open(memory.tenant(), connection);
         }
         return reserve.tryCharge(bytes);
     }
@@ -206,6 +243,10 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             if (reserve != null) {
                 reserve.close();
             }
+            if (cancelled != null) {
+                cancelled.remove();
+                cancelled = null;
+            }
         }
     }
 
@@ -239,6 +280,10 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private synchronized void onEnd() {
         isClosed = true;
         release();
+        if (references > 0 && !transport.isInProcess()) {
+            cancelled = CancelledCalls.of(transport.connection());
+            cancelled.add(budgets.closedConnections(), caller);
+        }
         if (stream != null) {
             stream.end();
         }
@@ -271,7 +316,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
      * Counts the responses since gRPC last had nothing to send, because gRPC reports nothing else about its buffers.
      */
     private final class ResponseStream {
-        final Account unsent = budgets.unsent().open(memory.tenant(), transport.connection());
+        final Account unsent = budgets.unsent().open(memory.tenant(), connection);
 
         @GuardedBy("ChargedCall.this")
         private final ExponentialBackoff backoff = new ExponentialBackoff(Duration.ofMillis(10), Duration.ofSeconds(1));
@@ -323,7 +368,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         boolean isReady() {
             synchronized (ChargedCall.this) {
-                boolean isWritable = transport.reset() == null ? delegate().isReady() : unsentBytes < WINDOW_BYTES;
+                boolean isWritable = transport.isInProcess() ? delegate().isReady() : unsentBytes < WINDOW_BYTES;
                 boolean hasRoom = !isClosed && isWritable && !unsent.isOverdrawn();
                 if (!hasRoom) {
                     isAwaited = true;

@@ -13,6 +13,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.netty.channel.Channel;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -20,6 +22,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +30,12 @@ class ChargedCallTest {
     private static final int CAPACITY = 1 << 20;
 
     private final ChargedCall.Budgets budgets = new ChargedCall.Budgets(
-            new FairBudget(CAPACITY), new FairBudget(CAPACITY), new FairBudget(CAPACITY), bytes -> (Integer) bytes);
+            new FairBudget(CAPACITY),
+            new FairBudget(CAPACITY),
+            new FairBudget(CAPACITY),
+            new FairBudget(CAPACITY),
+            bytes -> (Integer) bytes);
+    private final Channel connection = new EmbeddedChannel();
     private final Queue<Runnable> checks = new ArrayDeque<>();
     private final ScheduledThreadPoolExecutor loop = new ScheduledThreadPoolExecutor(1) {
         @Override
@@ -47,8 +55,8 @@ class ChargedCallTest {
         MethodDescriptor<?, ?> method = KVGrpc.getTxnMethod().toBuilder()
                 .setFullMethodName(rpc.fullName())
                 .build();
-        ChargedCall<?, ?> call =
-                new ChargedCall<>(callOf(method), Tenant.SERVER, budgets, new ChargedCall.Transport(this, loop, null));
+        ChargedCall<?, ?> call = new ChargedCall<>(
+                callOf(method), Tenant.SERVER, budgets, new ChargedCall.Transport(connection, loop, null));
         return call.tryAdmit(new Metadata()) && call.tryHoldRequest(1000, () -> rpc.releases(request));
     }
 
@@ -100,9 +108,13 @@ class ChargedCallTest {
         int wakeUps;
 
         Stream(String user) {
+            this(user, new EmbeddedChannel());
+        }
+
+        Stream(String user, @Nullable Channel connection) {
             Tenant tenant = new Tenant(Tenant.Kind.USER, user);
             call = new ChargedCall<>(
-                    this, tenant, budgets, new ChargedCall.Transport(this, loop, () -> isReset = true));
+                    this, tenant, budgets, new ChargedCall.Transport(connection, loop, () -> isReset = true));
             assertThat(call.tryAdmit(new Metadata())).isTrue();
             grpc = call.listen(new Listener<>() {
                 @Override
@@ -187,6 +199,45 @@ class ChargedCallTest {
         runChecks(10);
         assertThat(finished.isReset).isTrue();
         assertThat(modest.isReset).isFalse();
+    }
+
+    private Stream cancelDuringWork(@Nullable Channel connection) {
+        Stream stream = new Stream("user", connection);
+        stream.call.retain();
+        stream.grpc.onCancel();
+        return stream;
+    }
+
+    @Test
+    void cancelled_calls_pay_once_for_the_closed_connection_that_they_keep() {
+        Stream first = cancelDuringWork(connection);
+        assertThat(budgets.closedConnections().usedBytes()).isZero();
+
+        connection.close().syncUninterruptibly();
+        Stream second = cancelDuringWork(connection);
+        first.call.release();
+        assertThat(budgets.closedConnections().usedBytes()).isEqualTo(CancelledCalls.CONNECTION_BYTES);
+
+        second.call.release();
+        assertThat(budgets.closedConnections().usedBytes()).isZero();
+    }
+
+    @Test
+    void a_call_pays_for_a_connection_that_was_closed_before_its_cancellation_or_its_start() {
+        connection.close().syncUninterruptibly();
+        cancelDuringWork(connection);
+        cancelDuringWork(null);
+
+        assertThat(budgets.closedConnections().usedBytes()).isEqualTo(2L * CancelledCalls.CONNECTION_BYTES);
+    }
+
+    @Test
+    void closed_connections_block_only_the_calls_of_their_own_tenant() {
+        budgets.closedConnections().open(Tenant.SERVER).charge(2 * CAPACITY);
+
+        assertThat(admit(Rpc.PUT, "")).isFalse();
+        assertThat(admit(Rpc.UNLOCK, "")).isTrue();
+        assertThat(new Stream("other").call.keepsTooManyConnections()).isFalse();
     }
 
     @Test

@@ -54,7 +54,8 @@ import org.jspecify.annotations.Nullable;
  * request, it catches up with the leader and checks once more.
  */
 public final class AuthInterceptor implements ServerInterceptor {
-    private static final int MAX_FREE_TOKEN_CHARS = 1024;
+    /** The heap memory for the headers of a call without a charge; enough for a token of 1,024 characters. */
+    private static final int MAX_FREE_HEADER_BYTES = 4096;
 
     private static final long NAME_COPIES = 3;
 
@@ -106,10 +107,15 @@ public final class AuthInterceptor implements ServerInterceptor {
         this.budgets = new ChargedCall.Budgets(
                 limits.callMemory(),
                 limits.plan().budget().releaseReserve(),
+                limits.plan().closedConnections(),
                 limits.plan().streamBuffers(),
                 AuthorizedCall::sizeOf);
         this.carrierBudgets = new ChargedCall.Budgets(
-                limits.callMemory(), budgets.releases(), limits.plan().multiplexBuffers(), budgets.responseBytes());
+                limits.callMemory(),
+                budgets.releases(),
+                budgets.closedConnections(),
+                limits.plan().multiplexBuffers(),
+                budgets.responseBytes());
         services.forEach(service -> service.getServiceDescriptor().getMethods().forEach(Rpc::of));
     }
 
@@ -130,14 +136,14 @@ public final class AuthInterceptor implements ServerInterceptor {
                 call,
                 tenant,
                 isCarrier ? carrierBudgets : budgets,
-                http2 == null ? new Transport(call, loop, null) : http2.transport());
+                http2 == null ? new Transport(null, loop, null) : http2.transport());
         CallUsage usage = isCarrier
                 ? null
                 : new CallUsage(
                         traffic, rpc, charged.account(), origin.address(), method.getType() == MethodType.UNARY);
         AuthorizedCall<Q, A> authorized = new AuthorizedCall<>(charged, member, rules, credentials, audit, usage);
         charged.evictableBy(() -> authorized.end(EVICTED, new Metadata()));
-        if (!charged.tryAdmit(headers) && !(tenant.isAnonymous() && isFree(authorized, http2))) {
+        if (!charged.tryAdmit(headers) && !(tenant.isAnonymous() && isFree(charged, headers, http2))) {
             authorized.reject(authorized.memoryShareExceeded());
             return new ServerCall.Listener<>() {};
         }
@@ -161,10 +167,11 @@ public final class AuthInterceptor implements ServerInterceptor {
      * Each connection may make one unary call at a time without a charge, so that unauthenticated clients cannot block
      * logins by filling the anonymous share. A gateway call counts as a separate connection.
      */
-    private static boolean isFree(AuthorizedCall<?, ?> call, @Nullable Http2Call http2) {
+    private static boolean isFree(ChargedCall<?, ?> call, Metadata headers, @Nullable Http2Call http2) {
         return call.getMethodDescriptor().getType() == MethodType.UNARY
-                && call.credentials().token().length() <= MAX_FREE_TOKEN_CHARS
-                && (http2 == null || http2.tryTakeFreeCall(call.charged().account()));
+                && call.heapBytesOf(headers) <= MAX_FREE_HEADER_BYTES
+                && !call.keepsTooManyConnections()
+                && (http2 == null || http2.tryTakeFreeCall(call.account()));
     }
 
     /** Passes the allowed requests on. The service sees a rejected call as a cancelled one. */

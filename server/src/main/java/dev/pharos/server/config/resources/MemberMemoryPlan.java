@@ -227,6 +227,11 @@ public final class MemberMemoryPlan {
         return budget.share("multiplexed-calls", heapBytes / 16);
     }
 
+    /** Closed connections that stay in the heap because the work of a cancelled call continues. */
+    public FairBudget closedConnections() {
+        return budget.share("closed-connections", heapBytes / 8);
+    }
+
     /** Rejected calls whose clients have not read the rejection. */
     private FairBudget rejectedCalls() {
         return budget.share("rejected-calls", heapBytes / 16);
