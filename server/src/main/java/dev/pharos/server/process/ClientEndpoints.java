@@ -169,9 +169,10 @@ public final class ClientEndpoints {
         List<ServerUrl> metrics = options.member().urls().listenMetrics();
         if (!metrics.isEmpty()) {
             RequestHandler pages = HttpRouter.forMonitoring(monitoring, options.ownHosts());
+            ReceiveBudget requests = componentOptions.memory().monitoringRequests();
             open(
                     metrics,
-                    ListenerProtocols.httpOnly(pipeline -> HttpConnection.install(pipeline, pages, budget)),
+                    ListenerProtocols.httpOnly(pipeline -> HttpConnection.install(pipeline, pages, requests)),
                     connectionLimits.monitoring());
             metrics.forEach(url ->
                     log.info("serving metrics").with("address", url.toString()).write());

@@ -343,6 +343,11 @@ public final class MemberMemoryPlan {
         return new FairBudget(heapBytes / 16);
     }
 
+    /** The requests to the metrics listeners. Other clients must not be able to make a liveness probe fail. */
+    public ReceiveBudget monitoringRequests() {
+        return new ReceiveBudget(heapBytes / 64);
+    }
+
     /** Unread responses of streams. */
     public FairBudget streamBuffers() {
         return new FairBudget(directBytes / 8);

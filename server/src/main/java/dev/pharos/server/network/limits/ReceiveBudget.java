@@ -44,8 +44,9 @@ public record ReceiveBudget(FairBudget memory, LongConsumer onRejection) {
      * and an account without an eviction would have others evicted in its place.
      */
     public Account openAbandoned(SocketAddress client) {
-        return memory.open(new Tenant(Tenant.Kind.CONNECTIONS, Tenant.of(client).toString()))
-                .evictableBy(() -> {});
+        // The open connections of a load balancer may exceed their share, so these have a separate one.
+        Tenant payer = new Tenant(Tenant.Kind.CONNECTIONS, "the abandoned requests of " + Tenant.of(client));
+        return memory.open(payer).evictableBy(() -> {});
     }
 
     /** Returns whether the abandoned requests of an address hold more than its share. */

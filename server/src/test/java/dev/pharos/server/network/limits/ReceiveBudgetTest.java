@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.Tenant;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,5 +141,22 @@ class ReceiveBudgetTest {
         large.buffers(50 * KIB);
         runLoop();
         assertThat(large.rejected).isZero();
+    }
+
+    @Test
+    void only_its_abandoned_requests_make_an_address_exceed_their_share() {
+        FairBudget pool = new FairBudget(1000 * KIB);
+        ReceiveBudget pooled = new ReceiveBudget(new FairBudget(pool, 100 * KIB, 0, tenant -> {}), bytes -> {});
+        SocketAddress balancer = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+        FairBudget connections = new FairBudget(pool, 1000 * KIB, 0, tenant -> {});
+        connections
+                .open(new Tenant(Tenant.Kind.CONNECTIONS, Tenant.of(balancer).toString()))
+                .charge(750 * KIB);
+
+        pooled.openAbandoned(balancer).charge(13 * KIB);
+        assertThat(pooled.hasTooManyAbandoned(balancer)).isFalse();
+
+        pooled.openAbandoned(balancer).charge(60 * KIB);
+        assertThat(pooled.hasTooManyAbandoned(balancer)).isTrue();
     }
 }
