@@ -163,7 +163,7 @@ final class CallLimits implements ServerInterceptor {
                 call, Tenant.of(client), budgets, new ChargedCall.Transport(connection, loop, () -> abort(connection)));
         charged.evictableBy(() -> abort(connection));
         if (!charged.tryAdmit(headers)) {
-            close(call, overdrawn());
+            close(call, overdrawn(charged));
             return new ServerCall.Listener<>() {};
         }
         Context context = charged.addTo(Context.current()).withValue(CHARGED_CALL, charged);
@@ -171,7 +171,10 @@ final class CallLimits implements ServerInterceptor {
         return charged.listen(new RequestCharger<>(charged, service));
     }
 
-    private static StatusRuntimeException overdrawn() {
+    private static StatusRuntimeException overdrawn(ChargedCall<?, ?> call) {
+        if (call.keepsTooManyConnections()) {
+            return ErrorExplanation.attach(EtcdError.TOO_MANY_REQUESTS.toStatus(), ChargedCall.TOO_MANY_CLOSED);
+        }
         return ErrorExplanation.attach(
                 EtcdError.TOO_MANY_REQUESTS.toStatus(),
                 "the open calls and watches of this client have used up its share of the agent's memory; close some"
@@ -213,7 +216,7 @@ final class CallLimits implements ServerInterceptor {
                     ? FieldCount.check(new ByteArrayInputStream(request), type, MAX_OPERATIONS)
                     : 0;
             if (!call.tryHoldRequest(2L * request.length + fieldBytes, () -> isRelease(request))) {
-                throw overdrawn();
+                throw overdrawn(call);
             }
         }
 

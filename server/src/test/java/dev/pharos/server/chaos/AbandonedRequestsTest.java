@@ -80,7 +80,7 @@ class AbandonedRequestsTest {
             }
         }
 
-        assertThat(abandonGatewayLogin()).contains("too many requests");
+        assertThat(abandonGatewayLogin()).contains("has closed too many connections");
         assertThatOthersAreServed();
     }
 

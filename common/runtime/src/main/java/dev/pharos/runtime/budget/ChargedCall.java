@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * stream that the client hasn't read. A stream isn't ready while its tenant has too many unread responses. Thread-safe.
  */
 public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    /** Explains a rejection because of {@link #keepsTooManyConnections}. */
+    public static final String TOO_MANY_CLOSED =
+            "this client has closed too many connections whose calls are still in progress; retry in a few seconds";
+
     /** The objects of an open call, with a short request. */
     private static final int CALL_BYTES = 2560;
 
@@ -101,6 +105,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private final Account memory;
     private final boolean mayRelease;
+    private final boolean renewsLeases;
 
     /** Null unless the share had no room for this call. */
     @GuardedBy("this")
@@ -134,6 +139,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         Optional<Rpc> rpc = Rpc.named(call.getMethodDescriptor().getFullMethodName());
         boolean mayWait = rpc.isPresent() && rpc.get().has(Rpc.Trait.WAITS);
         this.mayRelease = rpc.isPresent() && rpc.get().mayRelease();
+        this.renewsLeases = rpc.orElse(null) == Rpc.LEASE_KEEP_ALIVE && !tenant.isAnonymous();
         this.memory = budgets.calls().open(tenant, isUnary ? new UnaryCalls(connection, mayWait) : connection);
         this.stream = isUnary ? null : new ResponseStream();
     }
@@ -187,9 +193,12 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         return bytes;
     }
 
-    /** Returns whether the caller's earlier calls keep more closed connections than its share allows. */
+    /**
+     * Returns whether the caller's earlier calls keep more closed connections than its share allows. That never holds
+     * up renewals, because a fleet that has lost all its connections at once must not lose its leases, too.
+     */
     public boolean keepsTooManyConnections() {
-        if (budgets.closedConnections().usedBytes() == 0) {
+        if (renewsLeases || budgets.closedConnections().usedBytes() == 0) {
             return false;
         }
         Account closed = budgets.closedConnections().open(caller);

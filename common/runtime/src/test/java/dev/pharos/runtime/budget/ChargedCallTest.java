@@ -236,7 +236,7 @@ class ChargedCallTest {
         budgets.closedConnections().open(Tenant.SERVER).charge(2 * CAPACITY);
 
         assertThat(admit(Rpc.PUT, "")).isFalse();
-        assertThat(admit(Rpc.UNLOCK, "")).isTrue();
+        assertThat(List.of(Rpc.UNLOCK, Rpc.LEASE_KEEP_ALIVE)).allMatch(rpc -> admit(rpc, ""));
         assertThat(new Stream("other").call.keepsTooManyConnections()).isFalse();
     }
 

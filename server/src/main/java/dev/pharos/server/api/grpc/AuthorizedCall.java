@@ -201,6 +201,9 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
     }
 
     RequestRejectedException memoryShareExceeded() {
+        if (charged.keepsTooManyConnections()) {
+            return new RequestRejectedException(EtcdError.TOO_MANY_REQUESTS, ChargedCall.TOO_MANY_CLOSED);
+        }
         return new RequestRejectedException(
                 EtcdError.TOO_MANY_REQUESTS,
                 "the open calls and watches of " + charged.account().tenant()
