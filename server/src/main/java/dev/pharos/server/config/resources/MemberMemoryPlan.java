@@ -240,7 +240,9 @@ public final class MemberMemoryPlan {
     /** Incomplete requests and TLS handshakes of all clients; enough for two of the largest requests. */
     public ReceiveBudget incompleteRequests(LongConsumer onRejection) {
         return new ReceiveBudget(
-                budget.share("incomplete-requests", Math.max(heapBytes / 6, 2 * maxMessageBytes)), onRejection);
+                budget.share("incomplete-requests", Math.max(heapBytes / 6, 2 * maxMessageBytes)),
+                budget.share("abandoned-requests", heapBytes / 8),
+                onRejection);
     }
 
     /** Incomplete messages of other members; enough for two of the largest. */

@@ -13,11 +13,18 @@ import java.util.function.LongConsumer;
  * budget evicts instead of rejecting: when it is exceeded, the largest connections of the tenants that buffer the most
  * drop their data. Connections with little data are neither counted nor evicted. Thread-safe.
  *
+ * @param abandoned for HTTP requests whose client has left. It is separate, because an exceeded share leads to
+ *     rejections, and a flood of incomplete requests would leave the shares almost empty
  * @param onRejection receives the buffered bytes of each evicted connection; called on any thread, must not block
  */
-public record ReceiveBudget(FairBudget memory, LongConsumer onRejection) {
+public record ReceiveBudget(FairBudget memory, FairBudget abandoned, LongConsumer onRejection) {
     /** Up to this size, buffered data isn't counted. Most requests arrive in one piece and never reach it. */
     public static final int UNCOUNTED_BYTES = 4 * 1024;
+
+    /** Creates a budget for a listener whose abandoned requests do not draw from the pool of a memory plan. */
+    public ReceiveBudget(FairBudget memory, LongConsumer onRejection) {
+        this(memory, new FairBudget(memory.capacityBytes() / 2), onRejection);
+    }
 
     /** Creates a budget that is not a part of a member's memory plan. */
     public ReceiveBudget(long capacityBytes) {
@@ -46,16 +53,16 @@ public record ReceiveBudget(FairBudget memory, LongConsumer onRejection) {
     public Account openAbandoned(SocketAddress client) {
         // The open connections of a load balancer may exceed their share, so these have a separate one.
         Tenant payer = new Tenant(Tenant.Kind.CONNECTIONS, "the abandoned requests of " + Tenant.of(client));
-        return memory.open(payer).evictableBy(() -> {});
+        return abandoned.open(payer).evictableBy(() -> {});
     }
 
     /** Returns whether the abandoned requests of an address hold more than its share. */
     public boolean hasTooManyAbandoned(SocketAddress client) {
-        if (heldBytes() == 0) {
+        if (abandoned.usedBytes() == 0) {
             return false;
         }
-        Account abandoned = openAbandoned(client);
-        return abandoned.tenantBytes() > 0 && abandoned.isOverdrawn();
+        Account own = openAbandoned(client);
+        return own.tenantBytes() > 0 && own.isOverdrawn();
     }
 
     /** The number of bytes that are counted now. */

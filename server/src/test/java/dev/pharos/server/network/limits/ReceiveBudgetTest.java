@@ -146,12 +146,15 @@ class ReceiveBudgetTest {
     @Test
     void only_its_abandoned_requests_make_an_address_exceed_their_share() {
         FairBudget pool = new FairBudget(1000 * KIB);
-        ReceiveBudget pooled = new ReceiveBudget(new FairBudget(pool, 100 * KIB, 0, tenant -> {}), bytes -> {});
+        ReceiveBudget pooled =
+                new ReceiveBudget(budget.memory(), new FairBudget(pool, 100 * KIB, 0, tenant -> {}), bytes -> {});
         SocketAddress balancer = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
         FairBudget connections = new FairBudget(pool, 1000 * KIB, 0, tenant -> {});
         connections
                 .open(new Tenant(Tenant.Kind.CONNECTIONS, Tenant.of(balancer).toString()))
                 .charge(750 * KIB);
+
+        new Connection().buffers(99 * KIB);
 
         pooled.openAbandoned(balancer).charge(13 * KIB);
         assertThat(pooled.hasTooManyAbandoned(balancer)).isFalse();
