@@ -11,7 +11,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A temporary directory that only its owner can enter. It holds whole stores, so the directories left by killed
@@ -20,11 +22,18 @@ import java.util.UUID;
 public final class WorkDirectory implements AutoCloseable {
     private static final String PREFIX = "pharos-work-";
 
+    /**
+     * The names of this process's directories. Their lock files must not be opened again, because closing any
+     * descriptor of a file releases the POSIX locks that the process holds on it.
+     */
+    private static final Set<Path> OWN = ConcurrentHashMap.newKeySet();
+
     private final Path path;
     private final FileChannel lock;
 
     private WorkDirectory(Path path) throws IOException {
         this.path = path;
+        OWN.add(path.getFileName());
         // The lock file gets its final name only after it is locked.
         Path draft = path.resolve("lock.new");
         this.lock = FileChannel.open(draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -39,7 +48,7 @@ public final class WorkDirectory implements AutoCloseable {
         WorkDirectory created = new WorkDirectory(Files.createTempDirectory(parent, PREFIX));
         try (DirectoryStream<Path> others = Files.newDirectoryStream(parent, PREFIX + "*")) {
             for (Path other : others) {
-                if (!other.equals(created.path)) {
+                if (!OWN.contains(other.getFileName())) {
                     created.removeIfAbandoned(other);
                 }
             }
@@ -57,7 +66,7 @@ public final class WorkDirectory implements AutoCloseable {
                 }
             }
         } catch (IOException | UncheckedIOException | OverlappingFileLockException inUse) {
-            // It is being created or deleted, or belongs to this process.
+            // It is being created or deleted.
         }
     }
 
@@ -68,7 +77,11 @@ public final class WorkDirectory implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        remove(path, lock);
+        try {
+            remove(path, lock);
+        } finally {
+            OWN.remove(path.getFileName());
+        }
     }
 
     /** Windows cannot delete a directory while a file in it is open, so the lock file goes last. */
