@@ -8,8 +8,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.io.IOException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /** Closes connections that must not continue. */
 public final class ConnectionCloser {
@@ -18,12 +16,6 @@ public final class ConnectionCloser {
     /** Closes a connection without involving its handlers, which would wait for the client. Thread-safe. */
     public static void abort(Channel connection) {
         connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
-    }
-
-    /** Closes a connection after a delay. If it ends earlier, the timer does not keep it in memory. */
-    public static void closeAfter(ChannelHandlerContext ctx, long millis) {
-        Future<?> timer = ctx.executor().schedule(() -> detach(ctx.close()), millis, TimeUnit.MILLISECONDS);
-        ctx.channel().closeFuture().addListener(closed -> timer.cancel(false));
     }
 
     /**

@@ -357,7 +357,13 @@ public final class HttpConnection extends ChannelDuplexHandler {
         ctx.channel().config().setAutoRead(true);
         ctx.writeAndFlush(Unpooled.EMPTY_BUFFER)
                 .addListener(sent -> detach(((DuplexChannel) ctx.channel()).shutdownOutput()));
-        ConnectionCloser.closeAfter(ctx, LINGER_MILLIS);
+        closeAfter(ctx, LINGER_MILLIS);
+    }
+
+    /** Closes the connection after a delay. If it ends earlier, the timer does not keep it in memory. */
+    private static void closeAfter(ChannelHandlerContext ctx, long millis) {
+        ScheduledFuture<?> timer = ctx.executor().schedule(() -> detach(ctx.close()), millis, TimeUnit.MILLISECONDS);
+        ctx.channel().closeFuture().addListener(closed -> timer.cancel(false));
     }
 
     private void regulateReading(ChannelHandlerContext ctx) {
@@ -402,7 +408,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
             exchange.reportDisconnect();
             detach(ctx.close());
         } else if (decoder.undecodedBytes() > 0) {
-            ConnectionCloser.closeAfter(ctx, LAST_RESPONSES_MILLIS);
+            closeAfter(ctx, LAST_RESPONSES_MILLIS);
         }
     }
 
