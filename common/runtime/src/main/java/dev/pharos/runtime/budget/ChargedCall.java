@@ -126,7 +126,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     /** Null unless work continues after the end of the call. */
     @GuardedBy("this")
-    private @Nullable CancelledCalls cancelled;
+    private @Nullable ClosedConnectionCharge connectionCharge;
 
     public ChargedCall(ServerCall<Q, A> call, Tenant tenant, Budgets budgets, Transport transport) {
         super(call);
@@ -198,11 +198,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
      * up renewals, because a fleet that has lost all its connections at once must not lose its leases, too.
      */
     public boolean keepsTooManyConnections() {
-        if (renewsLeases || budgets.closedConnections().usedBytes() == 0) {
-            return false;
-        }
-        Account closed = budgets.closedConnections().open(caller);
-        return closed.tenantBytes() > 0 && closed.isOverdrawn();
+        return !renewsLeases && budgets.closedConnections().isOverdrawnBy(caller);
     }
 
     private synchronized boolean tryChargeReserve(long bytes) {
@@ -252,9 +248,9 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             if (reserve != null) {
                 reserve.close();
             }
-            if (cancelled != null) {
-                cancelled.remove();
-                cancelled = null;
+            if (connectionCharge != null) {
+                connectionCharge.removeCall();
+                connectionCharge = null;
             }
         }
     }
@@ -290,8 +286,8 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         isClosed = true;
         release();
         if (references > 0 && !transport.isInProcess()) {
-            cancelled = CancelledCalls.of(transport.connection());
-            cancelled.add(budgets.closedConnections(), caller);
+            connectionCharge = ClosedConnectionCharge.of(transport.connection());
+            connectionCharge.addCall(budgets.closedConnections(), caller);
         }
         if (stream != null) {
             stream.end();

@@ -216,7 +216,7 @@ class ChargedCallTest {
         connection.close().syncUninterruptibly();
         Stream second = cancelDuringWork(connection);
         first.call.release();
-        assertThat(budgets.closedConnections().usedBytes()).isEqualTo(CancelledCalls.CONNECTION_BYTES);
+        assertThat(budgets.closedConnections().usedBytes()).isEqualTo(ClosedConnectionCharge.CONNECTION_BYTES);
 
         second.call.release();
         assertThat(budgets.closedConnections().usedBytes()).isZero();
@@ -228,7 +228,7 @@ class ChargedCallTest {
         cancelDuringWork(connection);
         cancelDuringWork(null);
 
-        assertThat(budgets.closedConnections().usedBytes()).isEqualTo(2L * CancelledCalls.CONNECTION_BYTES);
+        assertThat(budgets.closedConnections().usedBytes()).isEqualTo(2L * ClosedConnectionCharge.CONNECTION_BYTES);
     }
 
     @Test

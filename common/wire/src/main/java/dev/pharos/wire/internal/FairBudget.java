@@ -129,6 +129,15 @@ public final class FairBudget {
         return heldBy(root);
     }
 
+    /** Returns whether a tenant holds some of this budget, and more than its share of the budget or of the pool. */
+    public boolean isOverdrawnBy(Tenant tenant) {
+        return heldByGroupOf(tenant) > 0 && open(tenant).isOverdrawn();
+    }
+
+    private long heldByGroupOf(Tenant tenant) {
+        return heldBy(root.children.get(groupOf(tenant)));
+    }
+
     private static long heldBy(@Nullable Share share) {
         return share == null ? 0 : Math.max(0, share.held.get());
     }
@@ -410,7 +419,7 @@ public final class FairBudget {
 
         /** Returns what the tenant holds of this budget, together with those that count as the same tenant. */
         public long tenantBytes() {
-            return heldBy(root.children.get(groupOf(tenant)));
+            return heldByGroupOf(tenant);
         }
 
         /**

@@ -104,6 +104,18 @@ class FairBudgetTest {
     }
 
     @Test
+    void a_tenant_overdraws_only_the_parts_of_a_pool_that_it_uses() {
+        FairBudget used = new FairBudget(budget, CAPACITY, 0, tenant -> {});
+        FairBudget unused = new FairBudget(budget, CAPACITY, 0, tenant -> {});
+        used.open(user("greedy")).charge(CAPACITY);
+        used.open(user("modest")).charge(STEP);
+
+        assertThat(used.isOverdrawnBy(user("greedy"))).isTrue();
+        assertThat(used.isOverdrawnBy(user("modest"))).isFalse();
+        assertThat(unused.isOverdrawnBy(user("greedy"))).isFalse();
+    }
+
+    @Test
     void concurrent_accounts_leave_nothing_behind() throws InterruptedException {
         FairBudget part = new FairBudget(budget, CAPACITY, 0, tenant -> {});
         AtomicInteger uncounted = new AtomicInteger();

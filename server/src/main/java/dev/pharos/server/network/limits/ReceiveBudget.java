@@ -51,18 +51,17 @@ public record ReceiveBudget(FairBudget memory, FairBudget abandoned, LongConsume
      * and an account without an eviction would have others evicted in its place.
      */
     public Account openAbandoned(SocketAddress client) {
-        // The open connections of a load balancer may exceed their share, so these have a separate one.
-        Tenant payer = new Tenant(Tenant.Kind.CONNECTIONS, "the abandoned requests of " + Tenant.of(client));
-        return abandoned.open(payer).evictableBy(() -> {});
+        return abandoned.open(payerOfAbandoned(client)).evictableBy(() -> {});
     }
 
     /** Returns whether the abandoned requests of an address hold more than its share. */
     public boolean hasTooManyAbandoned(SocketAddress client) {
-        if (abandoned.usedBytes() == 0) {
-            return false;
-        }
-        Account own = openAbandoned(client);
-        return own.tenantBytes() > 0 && own.isOverdrawn();
+        return abandoned.isOverdrawnBy(payerOfAbandoned(client));
+    }
+
+    /** The open connections of a load balancer may exceed their share, so abandoned requests have a separate one. */
+    private static Tenant payerOfAbandoned(SocketAddress client) {
+        return new Tenant(Tenant.Kind.CONNECTIONS, "the abandoned requests of " + Tenant.of(client));
     }
 
     /** The number of bytes that are counted now. */

@@ -9,18 +9,19 @@ import io.netty.util.AttributeKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cancelled calls of one connection whose work continues. They refer to the connection, so they are charged for it
- * once it is closed and its own charge has ended. Otherwise a client could fill the heap by sending one slow request on
- * each of many connections, and resetting them. Thread-safe.
+ * The charge for a closed connection that cancelled calls keep in memory while their work continues. The connection's
+ * own charge ends when it closes, so without this one a client could fill the heap by sending one slow request on each
+ * of many connections, and resetting them. Thread-safe.
  */
-final class CancelledCalls {
+final class ClosedConnectionCharge {
     /** The heap memory of a connection with TLS and a full table of headers. */
     static final int CONNECTION_BYTES = 32 * 1024;
 
-    private static final AttributeKey<CancelledCalls> KEY = AttributeKey.valueOf(CancelledCalls.class, "own");
+    private static final AttributeKey<ClosedConnectionCharge> KEY =
+            AttributeKey.valueOf(ClosedConnectionCharge.class, "own");
 
     @GuardedBy("this")
-    private int count;
+    private int calls;
 
     @GuardedBy("this")
     private boolean isConnectionClosed;
@@ -29,16 +30,16 @@ final class CancelledCalls {
     @GuardedBy("this")
     private @Nullable Account memory;
 
-    private CancelledCalls() {}
+    private ClosedConnectionCharge() {}
 
     /**
-     * Returns the cancelled calls of a connection.
+     * Returns the charge that the calls of a connection share.
      *
      * @param connection null if it was already gone when the call started
      */
-    static CancelledCalls of(@Nullable Channel connection) {
-        CancelledCalls created = new CancelledCalls();
-        CancelledCalls existing =
+    static ClosedConnectionCharge of(@Nullable Channel connection) {
+        ClosedConnectionCharge created = new ClosedConnectionCharge();
+        ClosedConnectionCharge existing =
                 connection == null ? null : connection.attr(KEY).setIfAbsent(created);
         if (existing != null) {
             return existing;
@@ -51,9 +52,9 @@ final class CancelledCalls {
         return created;
     }
 
-    /** Adds a call. The tenant of the first call pays until all have been removed. */
-    synchronized void add(FairBudget budget, Tenant tenant) {
-        if (count++ == 0) {
+    /** Adds a cancelled call. The tenant of the first call pays until all have been removed. */
+    synchronized void addCall(FairBudget budget, Tenant tenant) {
+        if (calls++ == 0) {
             // The work ends by itself. An account without an eviction would have others evicted in its place.
             memory = budget.open(tenant).evictableBy(() -> {});
             if (isConnectionClosed) {
@@ -62,8 +63,8 @@ final class CancelledCalls {
         }
     }
 
-    synchronized void remove() {
-        if (--count == 0 && memory != null) {
+    synchronized void removeCall() {
+        if (--calls == 0 && memory != null) {
             memory.close();
             memory = null;
         }
