@@ -100,9 +100,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** Identifies the share of the call's connection. */
     private final Object connection;
 
-    /** Pays for a closed connection. Anonymous clients pay by address, so that one cannot block the logins of all. */
-    private final Tenant caller;
-
+    private final Tenant closedConnectionPayer;
     private final Account memory;
     private final boolean mayRelease;
     private final boolean renewsLeases;
@@ -133,7 +131,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         this.budgets = budgets;
         this.transport = transport;
         this.connection = Objects.requireNonNullElse(transport.connection(), call);
-        this.caller = tenant.isAnonymous() ? new Tenant(Tenant.Kind.ADDRESS, tenant.name()) : tenant;
+        this.closedConnectionPayer = tenant.closedConnections();
         boolean isUnary = call.getMethodDescriptor().getType().serverSendsOneMessage();
 
         Optional<Rpc> rpc = Rpc.named(call.getMethodDescriptor().getFullMethodName());
@@ -198,7 +196,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
      * up renewals, because a fleet that has lost all its connections at once must not lose its leases, too.
      */
     public boolean keepsTooManyConnections() {
-        return !renewsLeases && budgets.closedConnections().isOverdrawnBy(caller);
+        return !renewsLeases && budgets.closedConnections().isOverdrawnBy(closedConnectionPayer);
     }
 
     private synchronized boolean tryChargeReserve(long bytes) {
@@ -287,7 +285,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         release();
         if (references > 0 && !transport.isInProcess()) {
             connectionCharge = ClosedConnectionCharge.of(transport.connection());
-            connectionCharge.addCall(budgets.closedConnections(), caller);
+            connectionCharge.addCall(budgets.closedConnections(), closedConnectionPayer);
         }
         if (stream != null) {
             stream.end();

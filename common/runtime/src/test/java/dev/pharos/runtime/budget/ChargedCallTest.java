@@ -22,17 +22,20 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ChargedCallTest {
     private static final int CAPACITY = 1 << 20;
+    private static final Tenant USER = new Tenant(Tenant.Kind.USER, "user");
 
+    private final HeapBudget heap = new HeapBudget(4 * CAPACITY);
     private final ChargedCall.Budgets budgets = new ChargedCall.Budgets(
+            heap.share("calls", CAPACITY),
             new FairBudget(CAPACITY),
-            new FairBudget(CAPACITY),
-            new FairBudget(CAPACITY),
+            heap.share("closed-connections", CAPACITY),
             new FairBudget(CAPACITY),
             bytes -> (Integer) bytes);
     private final Channel connection = new EmbeddedChannel();
@@ -55,8 +58,8 @@ class ChargedCallTest {
         MethodDescriptor<?, ?> method = KVGrpc.getTxnMethod().toBuilder()
                 .setFullMethodName(rpc.fullName())
                 .build();
-        ChargedCall<?, ?> call = new ChargedCall<>(
-                callOf(method), Tenant.SERVER, budgets, new ChargedCall.Transport(connection, loop, null));
+        ChargedCall<?, ?> call =
+                new ChargedCall<>(callOf(method), USER, budgets, new ChargedCall.Transport(connection, loop, null));
         return call.tryAdmit(new Metadata()) && call.tryHoldRequest(1000, () -> rpc.releases(request));
     }
 
@@ -86,7 +89,7 @@ class ChargedCallTest {
 
     @Test
     void only_releases_use_the_reserve_when_the_share_is_full() {
-        budgets.calls().open(Tenant.SERVER).charge(CAPACITY);
+        budgets.calls().open(USER).charge(CAPACITY);
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         txn.addSuccessBuilder().getRequestPutBuilder();
         assertThat(admit(Rpc.PUT, "")).isFalse();
@@ -202,7 +205,7 @@ class ChargedCallTest {
     }
 
     private Stream cancelDuringWork(@Nullable Channel connection) {
-        Stream stream = new Stream("user", connection);
+        Stream stream = new Stream(USER.name(), connection);
         stream.call.retain();
         stream.grpc.onCancel();
         return stream;
@@ -233,7 +236,13 @@ class ChargedCallTest {
 
     @Test
     void closed_connections_block_only_the_calls_of_their_own_tenant() {
-        budgets.closedConnections().open(Tenant.SERVER).charge(2 * CAPACITY);
+        // These exceed a tenant's share of the pool, too, which is two thirds.
+        long connections = heap.capacityBytes() / 4 * 3 / ClosedConnectionCharge.CONNECTION_BYTES;
+        List<Channel> fleet = LongStream.range(0, connections)
+                .<Channel>mapToObj(i -> new EmbeddedChannel())
+                .toList();
+        fleet.forEach(this::cancelDuringWork);
+        fleet.forEach(open -> open.close().syncUninterruptibly());
 
         assertThat(admit(Rpc.PUT, "")).isFalse();
         assertThat(List.of(Rpc.UNLOCK, Rpc.LEASE_KEEP_ALIVE)).allMatch(rpc -> admit(rpc, ""));

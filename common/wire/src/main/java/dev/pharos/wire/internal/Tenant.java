@@ -22,7 +22,10 @@ public record Tenant(Kind kind, String name) {
         UNIDENTIFIED,
 
         /** The connections of another tenant. They have a separate share, so that they cannot crowd out its calls. */
-        CONNECTIONS
+        CONNECTIONS,
+
+        /** The closed connections that the abandoned work of a user or an address keeps in memory. */
+        CLOSED_CONNECTIONS
     }
 
     /** Returns the tenant of an IP address. All clients of Unix sockets are one tenant. */
@@ -37,6 +40,14 @@ public record Tenant(Kind kind, String name) {
         return user.isEmpty() ? of(client) : new Tenant(Kind.USER, user);
     }
 
+    /**
+     * Returns the tenant that pays for this one's closed connections. Its share of the pool is separate, so that they
+     * cannot crowd out lease renewals. Anonymous clients pay by address, so that one cannot block the logins of all.
+     */
+    public Tenant closedConnections() {
+        return new Tenant(Kind.CLOSED_CONNECTIONS, name);
+    }
+
     public boolean isAnonymous() {
         return kind == Kind.ANONYMOUS;
     }
@@ -46,6 +57,7 @@ public record Tenant(Kind kind, String name) {
         return switch (kind) {
             case USER -> "user \"" + name + "\"";
             case CONNECTIONS -> "the connections of " + name;
+            case CLOSED_CONNECTIONS -> "the closed connections of " + name;
             case ADDRESS, UNIDENTIFIED -> "address " + name;
             case ANONYMOUS -> "address " + name + " (unauthenticated)";
         };

@@ -51,17 +51,12 @@ public record ReceiveBudget(FairBudget memory, FairBudget abandoned, LongConsume
      * and an account without an eviction would have others evicted in its place.
      */
     public Account openAbandoned(SocketAddress client) {
-        return abandoned.open(payerOfAbandoned(client)).evictableBy(() -> {});
+        return abandoned.open(Tenant.of(client).closedConnections()).evictableBy(() -> {});
     }
 
     /** Returns whether the abandoned requests of an address hold more than its share. */
     public boolean hasTooManyAbandoned(SocketAddress client) {
-        return abandoned.isOverdrawnBy(payerOfAbandoned(client));
-    }
-
-    /** The open connections of a load balancer may exceed their share, so abandoned requests have a separate one. */
-    private static Tenant payerOfAbandoned(SocketAddress client) {
-        return new Tenant(Tenant.Kind.CONNECTIONS, "the abandoned requests of " + Tenant.of(client));
+        return abandoned.isOverdrawnBy(Tenant.of(client).closedConnections());
     }
 
     /** The number of bytes that are counted now. */
