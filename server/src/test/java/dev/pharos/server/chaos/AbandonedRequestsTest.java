@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class AbandonedRequestsTest {
     private static final String LOGIN = "{\"name\":\"root\",\"password\":\"secret\"}";
+    private static final String LOCAL_READ = "{\"key\":\"aw==\",\"serializable\":true}";
 
     private TestServerProcess server;
     private int port;
@@ -86,19 +87,41 @@ class AbandonedRequestsTest {
 
     @Test
     void an_address_that_abandons_many_large_probes_is_rejected_and_others_are_served() throws IOException {
+        assertThat(abandonLargeRequests("GET /readyz", "")).contains("this address has abandoned too many requests");
+        assertThatOthersAreServed();
+        assertThat(send(post("/v3/lease/keepalive", token, ""))).startsWith("HTTP/1.1 200");
+        assertThat(send(post("/v3beta/lease/keepalive", token, ""))).startsWith("HTTP/1.1 200");
+    }
+
+    /** Renewals are never rejected, so a charge for them could fill the pool. */
+    @Test
+    void abandoned_renewals_hold_nothing() throws IOException {
+        abandonLargeRequests("POST /v3/lease/keepalive", "Authorization: " + token + "\r\n");
+        abandonLargeRequests(
+                "GET /v3/lease/keepalive",
+                "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: a2V5\r\nSec-WebSocket-Version: 13\r\n");
+
+        assertThat(send(post("/v3/kv/range", token, LOCAL_READ))).startsWith("HTTP/1.1 200");
+        assertThat(ProcessResources.connectionsInHeap(server.pid())).isLessThanOrEqualTo(5);
+    }
+
+    /** Returns the response to the last request. */
+    private String abandonLargeRequests(String methodAndPath, String headers) throws IOException {
         String query = IntStream.range(0, 1000).mapToObj(Integer::toString).collect(Collectors.joining("&"));
-        // The malformed body makes the member close the connection after it has started the probe.
-        String probe =
-                "GET /readyz?" + query + " HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\nx\r\n";
+        // The malformed body makes the member close the connection after it has started the request.
+        String request = methodAndPath + "?" + query + " HTTP/1.1\r\nHost: localhost\r\n" + headers
+                + "Transfer-Encoding: chunked\r\n\r\nx\r\n";
         String response = "";
         for (int i = 0; i < 200; i++) {
-            try (RawConnection client = new RawConnection(port)) {
-                response = client.send(probe).readToEnd();
-            }
+            response = send(request);
         }
+        return response;
+    }
 
-        assertThat(response).contains("this address has abandoned too many requests");
-        assertThatOthersAreServed();
+    private String send(String request) throws IOException {
+        try (RawConnection client = new RawConnection(port)) {
+            return client.send(request).readToEnd();
+        }
     }
 
     private String abandonGatewayLogin() throws IOException {
@@ -109,8 +132,7 @@ class AbandonedRequestsTest {
     }
 
     private void assertThatOthersAreServed() throws IOException {
-        assertThat(postFromOtherAddress("/v3/kv/range", "{\"key\":\"aw==\",\"serializable\":true}"))
-                .contains("revision");
+        assertThat(postFromOtherAddress("/v3/kv/range", LOCAL_READ)).contains("revision");
     }
 
     /** Returns the body of the response, which must be successful. */

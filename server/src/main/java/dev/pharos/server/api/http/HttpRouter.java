@@ -51,6 +51,7 @@ public final class HttpRouter implements RequestHandler {
     private static final String V2 = "/v2/";
     private static final String GATEWAY = "/v3/";
     private static final String BETA_GATEWAY = "/v3beta/";
+    private static final String KEEP_ALIVE = "lease/keepalive";
 
     private final Map<String, RequestHandler> pages;
     private final Optional<JsonGateway> gateway;
@@ -152,6 +153,11 @@ public final class HttpRouter implements RequestHandler {
             return exchange.respondAndIgnoreBody(CompleteHttpResponse.empty(200));
         }
         return route(exchange);
+    }
+
+    @Override
+    public boolean isLeaseRenewal(RequestHead head) {
+        return head.path().equals(GATEWAY + KEEP_ALIVE) || head.path().equals(BETA_GATEWAY + KEEP_ALIVE);
     }
 
     /** Browsers that request the root are redirected to the console. Other clients get etcd's 404. */

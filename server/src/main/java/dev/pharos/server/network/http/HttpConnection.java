@@ -253,11 +253,11 @@ public final class HttpConnection extends ChannelDuplexHandler {
             reject(ctx, error.get());
             return;
         }
-        if (budget.hasTooManyAbandoned(ctx.channel().remoteAddress())) {
+        HttpServerExchange started = new HttpServerExchange(ctx, request, new ExchangeConnection(ctx));
+        if (budget.hasTooManyAbandoned(started.remoteAddress()) && !handler.isLeaseRenewal(started.head())) {
             reject(ctx, "503 Service Unavailable: this address has abandoned too many requests; retry later");
             return;
         }
-        HttpServerExchange started = new HttpServerExchange(ctx, request, new ExchangeConnection(ctx));
         exchange = started;
         if (closing) {
             started.disableKeepAlive();
@@ -454,7 +454,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
      */
     private void abandon(ChannelHandlerContext ctx, HttpServerExchange abandoned) {
         abandoned.reportDisconnect();
-        if (!abandoned.hasBegun() && !abandoned.isResponseEnded()) {
+        if (!abandoned.hasBegun() && !abandoned.isResponseEnded() && !handler.isLeaseRenewal(abandoned.head())) {
             Account memory = budget.openAbandoned(abandoned.remoteAddress());
             memory.charge(CONNECTION_BYTES + abandoned.headBytes());
             ScheduledFuture<?> expiry = ctx.executor().schedule(memory::close, ABANDONED_SECONDS, TimeUnit.SECONDS);
