@@ -45,9 +45,6 @@ import org.jspecify.annotations.Nullable;
  * tell which user a token stands for. Owned by the event loop.
  */
 final class CallLimits implements ServerInterceptor {
-    /** The call that is being started. */
-    static final Context.Key<ChargedCall<?, ?>> CHARGED_CALL = Context.key("charged call");
-
     private static final System.Logger LOG = System.getLogger(CallLimits.class.getName());
     private static final int CONNECTION_BYTES = 10 * 1024;
     private static final int WAITING_CALL_BYTES = 4 * 1024;
@@ -166,7 +163,7 @@ final class CallLimits implements ServerInterceptor {
             close(call, overdrawn(charged));
             return new ServerCall.Listener<>() {};
         }
-        Context context = charged.addTo(Context.current()).withValue(CHARGED_CALL, charged);
+        Context context = charged.addTo(Context.current());
         ServerCall.Listener<Q> service = Contexts.interceptCall(context, charged, headers, next);
         return charged.listen(new RequestCharger<>(charged, service));
     }

@@ -20,7 +20,7 @@ abstract class LocalCall extends ServerCall.Listener<byte[]> {
     private final ServerCall<byte[], byte[]> call;
     private final CallerCredentials caller;
     private final Account memory = ChargedCall.currentAccount();
-    private final ChargedCall<?, ?> charges = CallLimits.CHARGED_CALL.get();
+    private final Optional<ChargedCall<?, ?>> charges = ChargedCall.current();
     private final boolean requiresLeader;
     private boolean hasSentHeaders;
     private boolean isEnded;
@@ -56,12 +56,12 @@ abstract class LocalCall extends ServerCall.Listener<byte[]> {
      * result is called, which must happen exactly once.
      */
     final <T> Consumer<T> retaining(Consumer<T> callback) {
-        charges.retain();
+        charges.ifPresent(ChargedCall::retain);
         return result -> {
             try {
                 callback.accept(result);
             } finally {
-                charges.release();
+                charges.ifPresent(ChargedCall::release);
             }
         };
     }

@@ -201,7 +201,7 @@ public final class LeaseOperations {
 
         private final Function<List<Long>, CompletionStage<List<Long>>> renewAll;
 
-        /** Each open stream adds at most one renewal. */
+        /** Each stream adds at most one renewal, and stays charged until that has ended. */
         @GuardedBy("this")
         private List<Renewal> waiting = new ArrayList<>();
 

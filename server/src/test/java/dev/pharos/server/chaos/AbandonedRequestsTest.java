@@ -97,9 +97,12 @@ class AbandonedRequestsTest {
     @Test
     void abandoned_renewals_hold_nothing() throws IOException {
         abandonLargeRequests("POST /v3/lease/keepalive", "Authorization: " + token + "\r\n");
-        abandonLargeRequests(
-                "GET /v3/lease/keepalive",
-                "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: a2V5\r\nSec-WebSocket-Version: 13\r\n");
+        abandonLargeRequests("GET /v3/lease/keepalive", """
+                Connection: Upgrade\r
+                Upgrade: websocket\r
+                Sec-WebSocket-Key: a2V5\r
+                Sec-WebSocket-Version: 13\r
+                """);
 
         assertThat(send(post("/v3/kv/range", token, LOCAL_READ))).startsWith("HTTP/1.1 200");
         assertThat(ProcessResources.connectionsInHeap(server.pid())).isLessThanOrEqualTo(5);

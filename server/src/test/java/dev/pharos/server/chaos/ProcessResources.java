@@ -48,7 +48,7 @@ public record ProcessResources(
     }
 
     /** Counts the connections, open or closed, that a full garbage collection cannot free. */
-    static long connectionsInHeap(long pid) {
+    public static long connectionsInHeap(long pid) {
         String report = jcmd(pid, "GC.class_histogram");
         assertThat(report).containsPattern(HEAP);
         return sum(CONNECTIONS, report);

@@ -18,6 +18,7 @@ import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -54,7 +55,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** How long a stream must have waited before it can be reset, in checks, most of which are a second apart. */
     private static final int STALLED_CHECKS = 36;
 
-    private static final Context.Key<Account> ACCOUNT = Context.key("account");
+    private static final Context.Key<ChargedCall<?, ?>> CURRENT = Context.key("charged call");
 
     /**
      * The memory of all calls of a server.
@@ -159,16 +160,21 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         });
     }
 
+    /** Returns the call that this thread handles, if there is one. */
+    public static Optional<ChargedCall<?, ?>> current() {
+        return Optional.ofNullable(CURRENT.get());
+    }
+
     /**
      * Returns the account of the call that this thread handles, for memory that a service holds until the call ends.
      */
     public static Account currentAccount() {
-        return Objects.requireNonNullElseGet(ACCOUNT.get(), FairBudget::unlimited);
+        return current().map(ChargedCall::account).orElseGet(FairBudget::unlimited);
     }
 
-    /** Returns a context in which this call's account is the current one. */
+    /** Returns a context in which this call is the current one. */
     public Context addTo(Context context) {
-        return context.withValue(ACCOUNT, memory);
+        return context.withValue(CURRENT, this);
     }
 
     public Account account() {
@@ -238,6 +244,12 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** Keeps the charges until {@link #release}, for work that continues after the client cancels the call. */
     public synchronized void retain() {
         references++;
+    }
+
+    /** Keeps the charges until a wait has ended. A stream must use this for each wait that refers to the call. */
+    public void retainUntil(CompletionStage<?> wait) {
+        retain();
+        wait.whenComplete((result, failure) -> release());
     }
 
     public synchronized void release() {

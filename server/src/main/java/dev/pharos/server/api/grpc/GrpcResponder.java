@@ -68,6 +68,12 @@ final class GrpcResponder {
         }
     }
 
+    /** Keeps the current stream charged until a wait ends that a cancellation doesn't stop. Returns the wait. */
+    static <T> CompletionStage<T> charged(CompletionStage<T> wait) {
+        ChargedCall.current().ifPresent(call -> call.retainUntil(wait));
+        return wait;
+    }
+
     /** Returns the event loop that runs the current call, or Netty's global executor on any other thread. */
     static EventExecutor currentLoop() {
         return Objects.requireNonNullElse(ThreadExecutorMap.currentExecutor(), GlobalEventExecutor.INSTANCE);

@@ -2,6 +2,7 @@ package dev.pharos.server.api.grpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.operations.LeaseOperations;
+import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
@@ -17,6 +18,7 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,13 +63,17 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
         private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+        private final Optional<ChargedCall<?, ?>> charges = ChargedCall.current();
         private long lastRequest = System.nanoTime() - BUSY_NANOS;
 
         @Override
         public CompletionStage<LeaseKeepAliveResponse> apply(long id) {
             long previous = lastRequest;
             lastRequest = System.nanoTime();
-            return lastRequest - previous < BUSY_NANOS ? leases.renew(id) : leases.renewBatched(id);
+            CompletionStage<LeaseKeepAliveResponse> renewed =
+                    lastRequest - previous < BUSY_NANOS ? leases.renew(id) : leases.renewBatched(id);
+            charges.ifPresent(call -> call.retainUntil(renewed));
+            return renewed;
         }
     }
 

@@ -63,7 +63,7 @@ public final class MembersService extends MembersGrpc.MembersImplBase {
             return;
         }
         whenDone(
-                cluster.list(Freshness.LINEARIZABLE).toCompletableFuture(),
+                GrpcResponder.charged(cluster.list(Freshness.LINEARIZABLE)).toCompletableFuture(),
                 (list, failure) -> {
                     if (failure == null) {
                         stream.isConfirmed = true;

@@ -159,14 +159,16 @@ public final class RangeCallHandler {
         RangeQuery query = RangeQueryMapper.of(request);
         if (!query.isInKeyOrder()) {
             // Sorting needs the whole range in memory, so sending it in chunks saves nothing.
-            GrpcResponder.send(call, () -> respondWhole(request, call).thenApply(RangeStreamCall::asSingleChunk));
+            GrpcResponder.send(
+                    call,
+                    () -> GrpcResponder.charged(respondWhole(request, call)).thenApply(RangeStreamCall::asSingleChunk));
             return;
         }
         Executor worker = workers.of(ChargedCall.currentAccount().tenant());
         RangeStreamCall streamCall = new RangeStreamCall(kv, query, streaming, worker, chunkBytes);
         streaming.setOnReadyHandler(streamCall::sendMore);
         CompletionStage<Void> readIndex = kv.awaitFreshness(Freshness.of(request.getSerializable()));
-        readIndex.whenComplete((ready, failure) -> {
+        GrpcResponder.charged(readIndex).whenComplete((ready, failure) -> {
             if (failure == null) {
                 streamCall.start();
             } else {

@@ -1,6 +1,7 @@
 package dev.pharos.server.api.locks;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.server.api.locks.AcquisitionAttempt.Acquired;
 import dev.pharos.server.api.locks.AcquisitionAttempt.ExistingValue;
 import dev.pharos.server.api.locks.AcquisitionAttempt.QueueEntry;
@@ -60,7 +61,8 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 clientFactory.get(), new LockQueueKeys(request.getName()), new StreamLeaderObserver(stream));
         stream.setOnCancelHandler(observation::close);
         stream.setOnReadyHandler(observation::resume);
-        observation.start();
+        CompletionStage<?> firstRead = observation.start();
+        ChargedCall.current().ifPresent(charges -> charges.retainUntil(firstRead));
     }
 
     /** Completes when the caller is elected. */

@@ -9,6 +9,7 @@ import dev.pharos.wire.value.KeyRange;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +42,9 @@ final class LeaderObservation implements AutoCloseable {
         this.observer = observer;
     }
 
-    void start() {
-        syncContext.execute(this::readLeader);
+    /** Returns the first read, which continues even if the observation is closed. */
+    CompletionStage<?> start() {
+        return readLeader();
     }
 
     /** Continues when the observer is ready again. */
@@ -61,8 +63,8 @@ final class LeaderObservation implements AutoCloseable {
         syncContext.execute(this::stop);
     }
 
-    private void readLeader() {
-        client.range(keys.oldestKeyRequest())
+    private CompletionStage<?> readLeader() {
+        return client.range(keys.oldestKeyRequest())
                 .whenComplete((response, failure) -> syncContext.execute(() -> {
                     if (failure != null) {
                         fail(failure);
