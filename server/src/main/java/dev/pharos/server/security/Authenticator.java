@@ -160,8 +160,9 @@ public final class Authenticator implements AutoCloseable {
         return member.ownWrites().announceLogout(owner.get().user(), SimpleTokenProvider.randomLetters(), token);
     }
 
+    /** The users of an address divide its share, so that a fleet with a wrong password leaves room for the others. */
     private Account reserveLogin(String name, String address) {
-        Account memory = loginMemory.open(new Tenant(Tenant.Kind.ADDRESS, address));
+        Account memory = loginMemory.open(new Tenant(Tenant.Kind.ADDRESS, address), name);
         if (!memory.tryCharge(LOGIN_OVERHEAD_BYTES + 2L * name.length())) {
             throw new RequestRejectedException(
                     EtcdError.TOO_MANY_REQUESTS, "too many logins from " + address + " are in progress");

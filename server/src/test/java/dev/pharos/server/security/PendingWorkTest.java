@@ -78,6 +78,24 @@ class PendingWorkTest {
         assertThat(ProcessResources.connectionsInHeap(server.pid())).isLessThan(HEAP_BYTES / CLOSED_CONNECTION_BYTES);
     }
 
+    @Test
+    void the_pending_logins_of_a_user_leave_room_for_another_at_the_same_address() throws IOException {
+        try (CallFlood fleet = new CallFlood(port, "127.0.0.1", "");
+                CallFlood other = new CallFlood(port, "127.0.0.1", "")) {
+            String method = UserClient.METHODS.get("Authenticate").getFullMethodName();
+            for (int i = 0; i < 3; i++) {
+                fleet.open(method, UserClient.request("Authenticate", UserClient.login("greedy")), 5000, 1);
+            }
+            assertThat(fleet.endedCalls()).as("rejected of 15,000").isLessThanOrEqualTo(5000);
+            assertThat(UserClient.anonymous(connection).explanation("Authenticate", UserClient.login("greedy")))
+                    .contains("too many logins");
+
+            other.open(method, UserClient.request("Authenticate", UserClient.login("modest")), 100, 1);
+
+            assertThat(other.endedCalls()).isZero();
+        }
+    }
+
     private void assertReleasedOrCharged(String method, String text) throws IOException, InterruptedException {
         abandon(method, text, 20);
 

@@ -259,9 +259,9 @@ public final class MemberMemoryPlan {
         return Math.max(Math.max(MIN_PEER_MESSAGE_BYTES, maxMessageBytes), affordable);
     }
 
-    /** Logins in progress, including logins that their clients have abandoned; enough for 10,000 from one address. */
+    /** Logins in progress, including abandoned ones; enough for 10,000 of one user from one address. */
     public FairBudget logins() {
-        return budget.share("logins", 32 * MIB);
+        return budget.share("logins", 48 * MIB);
     }
 
     /** Writes of the v2 API that wait to be applied, and events that wait to be encoded. */
