@@ -69,6 +69,26 @@ class CorruptMemberTest {
     }
 
     @Test
+    void the_doctor_asks_a_member_that_has_returned_since_its_last_check() throws Exception {
+        try (LocalCluster cluster = start()) {
+            LocalServer corrupt = corruptOneFollower(cluster);
+            LocalServer asked = cluster.leader();
+            String quickCheck = "/ui/api/doctor?quick=1";
+            Await.until(
+                    "the member is missed",
+                    () -> HttpPage.get(asked, quickCheck).body().contains("member-unreachable"));
+
+            corrupt.start();
+
+            Await.until("the member is back", () -> {
+                String page = HttpPage.get(asked, quickCheck).body();
+                assertThat(page).doesNotContain("member-silent");
+                return !page.contains("member-unreachable");
+            });
+        }
+    }
+
+    @Test
     void the_periodic_check_finds_a_corrupt_member_and_stops_writes() throws Exception {
         try (LocalCluster cluster = start("--corrupt-check-time=200ms")) {
             LocalServer corrupt = corruptOneFollower(cluster);

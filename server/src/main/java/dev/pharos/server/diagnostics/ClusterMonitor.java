@@ -175,17 +175,26 @@ public final class ClusterMonitor implements AutoCloseable {
 
     /** Waits longer than {@link #statuses} does, and returns the connected members that have still not responded. */
     public List<ClusterMember> findSilentMembers() {
-        detach(poll());
+        ClusterSnapshot before = current();
+        askMembersWithoutStatus(before);
         CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, DOCTOR_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
-        ClusterSnapshot cluster = current();
-        return cluster.members().stream()
-                .filter(each -> !cluster.unreachable().contains(each.id())
-                        && Optional.ofNullable(statuses.get(each.id()))
-                                .filter(last -> last.isCurrent(cluster))
-                                .isEmpty())
+        ClusterSnapshot after = current();
+        return before.members().stream()
+                .filter(each -> !before.unreachable().contains(each.id()) && lacksStatus(each, after))
                 .toList();
+    }
+
+    /** A member that has connected since the last poll has not been asked yet. */
+    private synchronized void askMembersWithoutStatus(ClusterSnapshot cluster) {
+        detach(poll());
+        cluster.members().stream().filter(each -> lacksStatus(each, cluster)).forEach(this::askUnlessPending);
+    }
+
+    private boolean lacksStatus(ClusterMember peer, ClusterSnapshot cluster) {
+        MemberStatus last = statuses.get(peer.id());
+        return !cluster.unreachable().contains(peer.id()) && (last == null || !last.isCurrent(cluster));
     }
 
     private synchronized CompletableFuture<?> poll() {
@@ -198,18 +207,24 @@ public final class ClusterMonitor implements AutoCloseable {
             statuses.put(member.memberId(), MemberStatus.of(reporter.report()));
             List<CompletableFuture<?>> responses = new ArrayList<>();
             for (ClusterMember peer : cluster.members()) {
-                if (peer.id() != member.memberId()
-                        && !cluster.unreachable().contains(peer.id())
-                        && requests.getOrDefault(peer.id(), COMPLETED).isDone()) {
-                    CompletableFuture<?> response = requestStatus(peer);
-                    requests.put(peer.id(), response);
-                    responses.add(response);
+                if (peer.id() != member.memberId() && !cluster.unreachable().contains(peer.id())) {
+                    askUnlessPending(peer).ifPresent(responses::add);
                 }
             }
             lastPoll = CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
                     .completeOnTimeout(null, POLL_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         }
         return lastPoll;
+    }
+
+    /** Returns the new request, or nothing if the member has yet to respond to an earlier one. */
+    private synchronized Optional<CompletableFuture<?>> askUnlessPending(ClusterMember peer) {
+        if (!requests.getOrDefault(peer.id(), COMPLETED).isDone()) {
+            return Optional.empty();
+        }
+        CompletableFuture<?> response = requestStatus(peer);
+        requests.put(peer.id(), response);
+        return Optional.of(response);
     }
 
     /** A member that does not respond keeps its last status, which becomes outdated. */
