@@ -61,6 +61,7 @@ final class ConnectionFactory {
                 .withOption(ChannelOption.ALLOCATOR, HeapAllocator.INSTANCE)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
                 .maxInboundMessageSize(options.messageLimits().maxReceiveBytes())
+                .intercept(new TransportFailureInterceptor())
                 .disableRetry();
         // Old versions of gRPC have no transport filters. They can still be used without metrics.
         if (metrics != ClientMetrics.NONE) {

@@ -17,19 +17,6 @@ enum FailureKind {
     /** The start of the error that gRPC's client reports for an oversized response. */
     static final String RESPONSE_TOO_LARGE = "gRPC message exceeds maximum size";
 
-    private static final String STREAM_RESET = "RST_STREAM";
-
-    /**
-     * Reports a stream that the server reset as {@code UNAVAILABLE}, like a broken connection. Servers that shut down
-     * and some proxies reset streams, and gRPC reports that as {@code CANCELLED}, as if the client had cancelled the
-     * call.
-     */
-    static Status resetToUnavailable(Status status) {
-        String text = status.getDescription();
-        boolean isReset = status.getCode() == Status.Code.CANCELLED && text != null && text.contains(STREAM_RESET);
-        return isReset ? Status.UNAVAILABLE.withDescription(text) : status;
-    }
-
     static FailureKind of(Status failure, boolean mayHaveArrived) {
         // A proxy may also say that it hasn't sent the request.
         if ((!mayHaveArrived && failure.getCode() == Status.Code.UNAVAILABLE) || RetryPolicy.ONCE.retries(failure)) {

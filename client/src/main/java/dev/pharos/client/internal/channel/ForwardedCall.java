@@ -313,7 +313,7 @@ public final class ForwardedCall<Q, A> {
                 return;
             }
             if (!status.isOk()) {
-                onAttemptFailed(this, FailureKind.resetToUnavailable(status), trailers);
+                onAttemptFailed(this, status, trailers);
                 return;
             }
             if (needsLeader()) {

@@ -307,13 +307,12 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
         }
 
         @Override
-        public void onClose(Status end, Metadata trailers) {
-            Status status = FailureKind.resetToUnavailable(end);
+        public void onClose(Status status, Metadata trailers) {
             if (status.isOk()) {
                 end(Optional.empty());
                 return;
             }
-            CallFailedException failure = failure(status, ErrorExplanation.find(end, trailers));
+            CallFailedException failure = failure(status, ErrorExplanation.find(status, trailers));
             if (mayRestartWithNewToken(failure, acquired)) {
                 StreamingCall.this.start();
                 return;

@@ -415,7 +415,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         public void onFailure(Status status, String statusExplanation) {
             isEnded = true;
             explanation = statusExplanation;
-            onAttemptFailed(this, FailureKind.resetToUnavailable(status));
+            onAttemptFailed(this, status);
         }
 
         @Override

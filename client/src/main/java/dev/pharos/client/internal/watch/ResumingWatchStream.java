@@ -273,12 +273,12 @@ public final class ResumingWatchStream implements AutoCloseable {
     }
 
     /**
-     * Whether a retry may succeed. A timeout here is that of a login. If the connection breaks while a stream is being
-     * opened, gRPC reports {@code UNKNOWN} with a cause; a status from a server never has a cause.
+     * Whether a retry may succeed. A timeout here is that of a login. gRPC reports a failure in this process, such as a
+     * lack of memory, as {@code UNKNOWN} with a cause; a status from a server never has a cause.
      */
     private static boolean isTransient(CallFailedException failure) {
-        boolean isBroken = failure.code() == Status.Code.UNKNOWN && failure.getCause() != null;
-        return isBroken
+        boolean isLocal = failure.code() == Status.Code.UNKNOWN && failure.getCause() != null;
+        return isLocal
                 || failure.isTimeout()
                 || failure.is(EtcdError.TOO_MANY_REQUESTS)
                 || RetryPolicy.STREAM.retries(failure.status());
