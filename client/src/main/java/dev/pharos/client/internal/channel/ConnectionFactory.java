@@ -15,12 +15,17 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
@@ -56,6 +61,7 @@ final class ConnectionFactory {
         Duration timeout = options.connectTimeout();
         int timeoutMillis = (int) Math.min(Math.max(1, timeout.toMillis()), Integer.MAX_VALUE);
         NettyChannelBuilder builder = channelBuilder(endpoint)
+                .channelFactory(() -> newSocket(endpoint))
                 .eventLoopGroup(eventLoops)
                 .directExecutor()
                 .withOption(ChannelOption.ALLOCATOR, HeapAllocator.INSTANCE)
@@ -96,14 +102,21 @@ final class ConnectionFactory {
         Optional<Path> path = endpoint.path();
         if (path.isPresent()) {
             return NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(path.get()))
-                    .overrideAuthority("localhost")
-                    .channelType(NioDomainSocketChannel.class);
+                    .overrideAuthority("localhost");
         }
         NettyChannelBuilder builder = isSingleAddress(endpoint)
                 ? NettyChannelBuilder.forAddress(new InetSocketAddress(endpoint.host(), endpoint.port()))
                 : NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
                         .defaultLoadBalancingPolicy(HappyEyeballsLoadBalancer.register());
-        return builder.overrideAuthority(endpoint.address()).channelType(NioSocketChannel.class);
+        return builder.overrideAuthority(endpoint.address());
+    }
+
+    private Channel newSocket(Endpoint endpoint) {
+        Channel socket = endpoint.path().isPresent() ? new NioDomainSocketChannel() : new NioSocketChannel();
+        if (usesTls(endpoint)) {
+            socket.pipeline().addFirst(new RecordSizeLimit());
+        }
+        return socket;
     }
 
     /**
@@ -193,6 +206,27 @@ final class ConnectionFactory {
         @Override
         public SSLSessionContext sessionContext() {
             return context.latest().sessionContext();
+        }
+    }
+
+    /**
+     * Makes each TLS record complete the writes that it contains, as {@link SendTracer} requires. By default, Netty
+     * passes the TLS engine more bytes than the JDK puts into a TLS 1.3 record, and then completes the writes only with
+     * a later record. A request could thus arrive and still count as unsent.
+     */
+    private static final class RecordSizeLimit extends ChannelOutboundHandlerAdapter {
+        /** The JDK's limit is 16,367 bytes. */
+        private static final int RECORD_BYTES = 16_000;
+
+        /** gRPC adds the TLS handler later, and offers no way to configure it. Its first write is the handshake. */
+        @Override
+        public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) throws Exception {
+            SslHandler tls = ctx.pipeline().get(SslHandler.class);
+            if (tls != null) {
+                tls.setWrapDataSize(RECORD_BYTES);
+                ctx.pipeline().remove(this);
+            }
+            super.write(ctx, message, promise);
         }
     }
 
