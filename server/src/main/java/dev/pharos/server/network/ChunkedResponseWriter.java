@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   waits for memory ---> sends the first chunk through gRPC ---> sends the others one by one ---> closes the call
  *          |                            |                                   |
- *          +-- rejected after a timeout  +-----------------------------------+-- cancelled if the client reads nothing
+ *          +-- fails after a timeout     +-----------------------------------+-- cancelled if the client reads nothing
  * </pre>
  *
  * <p>gRPC writes and counts the length of the whole message with the first chunk. The other chunks follow on the same
@@ -52,6 +52,7 @@ final class ChunkedResponseWriter {
     private static final long CHECK_INTERVAL_MILLIS = 1_000;
 
     private final ServerCall<?, InputStream> call;
+    private final boolean mayHaveEffect;
     private final Http2Call http2;
     private final InputStream response;
     private final int sizeBytes;
@@ -69,8 +70,13 @@ final class ChunkedResponseWriter {
     private boolean isEnded;
 
     ChunkedResponseWriter(
-            ServerCall<?, InputStream> call, Http2Call http2, InputStream response, ResponseLimits limits) {
+            ServerCall<?, InputStream> call,
+            boolean mayHaveEffect,
+            Http2Call http2,
+            InputStream response,
+            ResponseLimits limits) {
         this.call = call;
+        this.mayHaveEffect = mayHaveEffect;
         this.http2 = http2;
         this.response = response;
         this.sizeBytes = LimitedCall.length(response);
@@ -254,7 +260,8 @@ final class ChunkedResponseWriter {
             http2.fail(Http2Error.ENHANCE_YOUR_CALM, "the client read no response data for " + seconds + " s");
         } else {
             onEnd();
-            call.close(EtcdError.TOO_MANY_REQUESTS.toStatus(), new Metadata());
+            // Clients conclude from "too many requests" that a write was not applied.
+            call.close((mayHaveEffect ? EtcdError.TIMEOUT : EtcdError.TOO_MANY_REQUESTS).toStatus(), new Metadata());
         }
     }
 

@@ -4,7 +4,9 @@ import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.server.network.limits.ConnectionActivity;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.internal.FairBudget.Account;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.Tenant;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -80,12 +82,20 @@ public final class Http2Call {
         return budget.open(tenant != null ? tenant : Tenant.of(ctx.channel().remoteAddress()), ctx.channel());
     }
 
-    /** Clients treat {@code REFUSED_STREAM} as an unavailable server, and resume their watches. */
-    public ChargedCall.Transport transport() {
+    /**
+     * Clients treat {@code REFUSED_STREAM} as an unavailable server, and resume their watches. But the code also
+     * promises that the request was not processed, so gRPC would repeat a write (RFC 9113, section 8.7).
+     */
+    public ChargedCall.Transport transport(MethodDescriptor<?, ?> method) {
+        Http2Error code = mayHaveEffect(method) ? Http2Error.INTERNAL_ERROR : Http2Error.REFUSED_STREAM;
         return new ChargedCall.Transport(
-                ctx.channel(),
-                loop(),
-                () -> fail(Http2Error.REFUSED_STREAM, "the client is not reading its responses"));
+                ctx.channel(), loop(), () -> fail(code, "the client is not reading its responses"));
+    }
+
+    /** Whether a unary call of this method may have changed something, so that it can no longer be rejected. */
+    static boolean mayHaveEffect(MethodDescriptor<?, ?> method) {
+        return method.getType() == MethodDescriptor.MethodType.UNARY
+                && Rpc.of(method).effect() != Rpc.Effect.READ;
     }
 
     ChannelHandlerContext ctx() {

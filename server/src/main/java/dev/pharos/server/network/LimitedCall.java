@@ -157,7 +157,8 @@ final class LimitedCall<Q, A> extends ForwardingServerCall<Q, A> {
         if (http2 == null || tryChargeWhole(length(response))) {
             call.sendMessage(response);
         } else {
-            ChunkedResponseWriter writer = new ChunkedResponseWriter(call, http2, response, limits);
+            ChunkedResponseWriter writer =
+                    new ChunkedResponseWriter(call, Http2Call.mayHaveEffect(descriptor), http2, response, limits);
             chunked = writer;
             writer.start();
         }

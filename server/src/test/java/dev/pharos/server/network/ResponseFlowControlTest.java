@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.runtime.budget.ChargedCall.Transport;
 import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.server.chaos.WireBytes;
 import dev.pharos.server.listen.fakes.FakeServer;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.FairBudget;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
+import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.etcdserverpb.PutResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
@@ -18,6 +22,8 @@ import io.grpc.KnownLength;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -38,6 +44,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,6 +68,14 @@ class ResponseFlowControlTest {
         public void range(RangeRequest request, StreamObserver<RangeResponse> responses) {
             ((ServerCallStreamObserver<RangeResponse>) responses).setOnCancelHandler(cancelled::release);
             responses.onNext(response((int) request.getLimit()));
+            responses.onCompleted();
+        }
+
+        @Override
+        public void put(PutRequest request, StreamObserver<PutResponse> responses) {
+            responses.onNext(PutResponse.newBuilder()
+                    .setPrevKv(response(LONG_RESPONSE).getKvs(0))
+                    .build());
             responses.onCompleted();
         }
     }
@@ -147,6 +162,38 @@ class ResponseFlowControlTest {
         }
         assertThat(KVGrpc.newBlockingStub(slowClient).range(request(LONG_RESPONSE)))
                 .isEqualTo(response(LONG_RESPONSE));
+    }
+
+    @Test
+    void a_write_whose_response_finds_no_memory_is_not_reported_as_rejected() throws Exception {
+        listener.stop(Duration.ZERO);
+        listener = start(new ResponseLimits(
+                FairExecutor.direct(), new FairBudget(1 << 20), new FairBudget(64 << 20), Duration.ofSeconds(1)));
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(dial());
+        assertThatThrownBy(() -> kv.range(request(LONG_RESPONSE)))
+                .hasMessageContaining(EtcdError.TOO_MANY_REQUESTS.message());
+        assertThatThrownBy(() -> kv.put(PutRequest.getDefaultInstance()))
+                .hasMessageContaining(EtcdError.TIMEOUT.message());
+    }
+
+    @Test
+    void grpc_does_not_repeat_a_write_that_was_evicted() throws Exception {
+        AtomicInteger writes = new AtomicInteger();
+        listener.stop(Duration.ZERO);
+        ServerCallHandler<PutRequest, PutResponse> evicting = (call, headers) -> {
+            writes.incrementAndGet();
+            Transport transport = Http2Call.current().transport(call.getMethodDescriptor());
+            transport.loop().execute(transport.reset());
+            return new ServerCall.Listener<>() {};
+        };
+        listener = start(
+                FakeServer.responseLimits(FairExecutor.direct()),
+                ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
+                        .addMethod(KVGrpc.getPutMethod(), evicting)
+                        .build());
+        assertThatThrownBy(() -> KVGrpc.newBlockingStub(dial()).put(PutRequest.getDefaultInstance()))
+                .hasMessageContaining("RST_STREAM");
+        assertThat(writes).hasValue(1);
     }
 
     @Test

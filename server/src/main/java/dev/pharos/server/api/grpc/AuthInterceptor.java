@@ -136,7 +136,7 @@ public final class AuthInterceptor implements ServerInterceptor {
                 call,
                 tenant,
                 isCarrier ? carrierBudgets : budgets,
-                http2 == null ? new Transport(null, loop, null) : http2.transport());
+                http2 == null ? new Transport(null, loop, null) : http2.transport(method));
         CallUsage usage = isCarrier
                 ? null
                 : new CallUsage(
