@@ -5,6 +5,7 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.ClientStreamTracer.StreamInfo;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.io.IOException;
 
 /** A gRPC stream tracer that records whether a request was sent. gRPC calls it on its own threads. */
 final class SendTracer extends ClientStreamTracer.Factory {
@@ -27,10 +28,19 @@ final class SendTracer extends ClientStreamTracer.Factory {
     }
 
     /**
-     * Whether the request may have reached a server. If the connection breaks, gRPC never sends what it hasn't written
-     * by then. If the client itself cancels the call, the request may already be on its way.
+     * Whether the request may have reached a server, or may still do so. If the client ends the call, or gives up the
+     * connection after a keepalive timeout, Netty still sends what is in its buffer.
      */
     boolean mayHaveArrived(Status status) {
-        return status.getCode() == Status.Code.UNAVAILABLE ? headersSent : streamCreated;
+        return isConnectionUnusable(status) ? headersSent : streamCreated;
+    }
+
+    /** Whether the socket is closed, or the server has announced that it ignores new streams. */
+    private static boolean isConnectionUnusable(Status status) {
+        String description = String.valueOf(status.getDescription());
+        return status.getCode() == Status.Code.UNAVAILABLE
+                && (status.getCause() instanceof IOException
+                        || description.startsWith("Network closed")
+                        || description.contains("GOAWAY"));
     }
 }

@@ -1,6 +1,7 @@
 package dev.pharos.client.internal.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.Requests;
@@ -13,6 +14,7 @@ import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.TlsServerCredentials;
@@ -27,15 +29,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -47,12 +49,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class SendTracerTest {
     /** Together, the requests exceed the buffers of the sockets. */
-    private static final int REQUESTS = 4_000;
+    private static final int REQUESTS = 12_000;
 
-    private static final String VALUE = "v".repeat(2_000);
-
-    /** In about every second round, the buffers become full in the middle of a batch. */
-    private static final int ROUNDS = 8;
+    /** A batch of these fills several TLS records, but not the outbound buffer of Netty. */
+    private static final String VALUE = "v".repeat(500);
 
     private final EventLoopGroup serverLoop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Set<String> arrived = ConcurrentHashMap.newKeySet();
@@ -87,61 +87,96 @@ final class SendTracerTest {
         serverLoop.shutdownGracefully(0, 0, TimeUnit.SECONDS).await();
     }
 
-    /** If the connection broke at this moment, the client would send all other requests again. */
-    @Test
-    void requests_that_have_arrived_count_as_sent_although_later_ones_are_stuck_in_a_tls_connection() throws Exception {
+    private Client connect() {
         TlsOptions tls = new TlsOptions(
                 Optional.of(certificate.file()),
                 Optional.empty(),
                 Optional.empty(),
                 Verification.CHECKED,
                 Optional.of("example.org"));
-        for (int round = 0; round < ROUNDS; round++) {
-            try (Client client = Client.builder()
-                    .endpoints(List.of("127.0.0.1:" + server.getPort()))
-                    .tls(tls)
-                    .build()) {
-                assertThat(arrivedButUnsent(client.rpc().channel(), round)).isEmpty();
-            }
-        }
+        return Client.builder()
+                .endpoints(List.of("127.0.0.1:" + server.getPort()))
+                .tls(tls)
+                .build();
     }
 
-    private List<String> arrivedButUnsent(ClusterChannel cluster, int round) throws Exception {
-        Channel channel =
-                cluster.findMember(LeaderRequirement.NOT_REQUIRED).get().channel();
-        Map<String, SendTracer> tracers = new HashMap<>();
-        try (Pause clientPause = new Pause()) {
+    /** After a health check, the client knows the server's flow control window. */
+    private static ManagedChannel open(ClusterChannel cluster) {
+        GrpcConnection connection =
+                cluster.findMember(LeaderRequirement.NOT_REQUIRED).join();
+        connection.checkHealth().join();
+        return connection.channel();
+    }
+
+    /** If the connection broke at this moment, the client would send all other requests again. */
+    @Test
+    void requests_that_have_arrived_count_as_sent_although_later_ones_are_stuck_in_a_tls_connection() throws Exception {
+        try (Client client = connect();
+                Pause clientPause = new Pause()) {
+            ClusterChannel cluster = client.rpc().channel();
+            ManagedChannel channel = open(cluster);
+            List<Request> requests;
             try (Pause serverPause = new Pause()) {
                 serverPause.begin(serverLoop);
-                // On the event loop, the requests are written in batches, as they are under load.
-                cluster.eventLoop()
-                        .submit(() -> {
-                            for (int i = 0; i < REQUESTS; i++) {
-                                String key = round + "/" + i;
-                                tracers.put(key, send(channel, key));
-                            }
-                        })
-                        .get();
+                requests = cluster.eventLoop().submit(() -> sendAll(channel)).get();
                 clientPause.begin(cluster.eventLoop());
             }
-            Await.until(() -> arrived.contains(round + "/0"));
             awaitDrained();
-            return tracers.keySet().stream()
-                    .filter(key -> arrived.contains(key) && !tracers.get(key).mayHaveArrived(Status.UNAVAILABLE))
-                    .toList();
+            Status broken = Status.UNAVAILABLE.withCause(new IOException("Connection reset"));
+            assertThat(requests.stream()
+                            .filter(request -> !request.tracer.mayHaveArrived(broken))
+                            .map(Request::key))
+                    .noneMatch(arrived::contains);
         }
     }
 
-    private static SendTracer send(Channel channel, String key) {
+    /** gRPC does the same after a keepalive ping has timed out. */
+    @Test
+    void requests_may_still_arrive_after_grpc_has_given_up_their_connection() throws Exception {
+        try (Client client = connect()) {
+            ClusterChannel cluster = client.rpc().channel();
+            ManagedChannel channel = open(cluster);
+            List<String> unsent;
+            try (Pause serverPause = new Pause()) {
+                serverPause.begin(serverLoop);
+                List<Request> requests =
+                        cluster.eventLoop().submit(() -> sendAll(channel)).get();
+                cluster.eventLoop().submit(channel::shutdownNow).get();
+                unsent = requests.stream()
+                        .filter(Request::endsAsUnsent)
+                        .map(Request::key)
+                        .toList();
+            }
+            awaitDrained();
+            assertThat(unsent).noneMatch(arrived::contains);
+        }
+    }
+
+    private record Request(String key, SendTracer tracer, Future<?> response) {
+        boolean endsAsUnsent() {
+            return !tracer.mayHaveArrived(Status.fromThrowable(catchThrowable(response::get)));
+        }
+    }
+
+    /** On the event loop, the requests are written in batches, as they are under load. */
+    private static List<Request> sendAll(Channel channel) {
+        return IntStream.range(0, REQUESTS)
+                .mapToObj(number -> send(channel, "key" + number))
+                .toList();
+    }
+
+    private static Request send(Channel channel, String key) {
         SendTracer tracer = new SendTracer();
-        var unused = ClientCalls.futureUnaryCall(
-                channel.newCall(KVGrpc.getPutMethod(), CallOptions.DEFAULT.withStreamTracerFactory(tracer)),
-                Requests.put(key, VALUE));
-        return tracer;
+        CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(tracer);
+        return new Request(
+                key,
+                tracer,
+                ClientCalls.futureUnaryCall(channel.newCall(KVGrpc.getPutMethod(), options), Requests.put(key, VALUE)));
     }
 
     /** Waits until the server's event loop has polled its socket without finding another request. */
     private void awaitDrained() throws Exception {
+        Await.until(() -> !arrived.isEmpty());
         int before;
         do {
             before = arrived.size();
