@@ -147,9 +147,18 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             if (acquired != null) {
                 send(acquired);
             } else if (failure != null) {
-                fail(CompletionCause.of(failure));
+                onLoginFailed(CompletionCause.of(failure));
             }
         });
+    }
+
+    /** The outcome of the login says nothing about the earlier attempts of this call. */
+    private void onLoginFailed(Throwable failure) {
+        if (failure instanceof CallFailedException login && outcome(false) == Outcome.UNKNOWN) {
+            fail(CallFailedException.of(login.status().withCause(login), Outcome.UNKNOWN, login.explanation()));
+        } else {
+            fail(failure);
+        }
     }
 
     private void send(AuthenticatedConnection target) {

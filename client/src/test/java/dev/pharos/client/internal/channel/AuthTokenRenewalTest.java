@@ -8,6 +8,8 @@ import dev.pharos.client.Credentials;
 import dev.pharos.client.Requests;
 import dev.pharos.client.kv.PutResult;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.CallOutcomeUnknownException;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.error.EtcdError;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +46,18 @@ final class AuthTokenRenewalTest {
             puts.forEach(CompletableFuture::join);
             assertThat(member.logins()).isEqualTo(2);
             assertThat(member.puts()).hasSize(51).doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void a_write_keeps_its_unknown_outcome_if_the_login_for_its_retry_fails() {
+        try (Client client = client(new Credentials.UserPassword("me", "secret"))) {
+            CompletableFuture<?> revocation = client.leases().async().revoke(1);
+            Await.until(() -> member.revocations() > 0);
+            member.rejectLogins();
+            assertThatThrownBy(revocation::join)
+                    .hasCauseInstanceOf(CallOutcomeUnknownException.class)
+                    .hasMessageContaining(EtcdError.AUTH_FAILED.message());
         }
     }
 

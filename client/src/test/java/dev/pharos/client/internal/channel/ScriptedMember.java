@@ -9,6 +9,8 @@ import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
@@ -57,12 +59,14 @@ final class ScriptedMember implements AutoCloseable {
     private final Server server;
     private final int port;
     private final AtomicInteger logins = new AtomicInteger();
+    private final AtomicInteger revocations = new AtomicInteger();
     private final Set<String> tokens = ConcurrentHashMap.newKeySet();
     private final List<String> puts = new CopyOnWriteArrayList<>();
     private final List<String> gets = new CopyOnWriteArrayList<>();
 
     private volatile Behavior behavior = Behavior.SERVING;
     private volatile boolean requiresToken;
+    private volatile boolean rejectsLogins;
 
     private ScriptedMember() {
         try {
@@ -92,6 +96,12 @@ final class ScriptedMember implements AutoCloseable {
         tokens.clear();
     }
 
+    /** Invalidates all tokens and issues no new ones. */
+    void rejectLogins() {
+        rejectsLogins = true;
+        forgetTokens();
+    }
+
     String endpoint() {
         return "127.0.0.1:" + port;
     }
@@ -103,6 +113,10 @@ final class ScriptedMember implements AutoCloseable {
 
     List<String> gets() {
         return gets;
+    }
+
+    int revocations() {
+        return revocations.get();
     }
 
     int logins() {
@@ -172,6 +186,13 @@ final class ScriptedMember implements AutoCloseable {
     }
 
     private final class LeaseService extends LeaseGrpc.LeaseImplBase {
+        /** Applies the revocation and then reports a timeout. */
+        @Override
+        public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> caller) {
+            revocations.incrementAndGet();
+            caller.onError(EtcdError.TIMEOUT.toException());
+        }
+
         @Override
         public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> caller) {
             return new StreamObserver<>() {
@@ -201,6 +222,10 @@ final class ScriptedMember implements AutoCloseable {
     private final class AuthService extends AuthGrpc.AuthImplBase {
         @Override
         public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> caller) {
+            if (rejectsLogins) {
+                caller.onError(EtcdError.AUTH_FAILED.toException());
+                return;
+            }
             String token = request.getName() + logins.incrementAndGet();
             tokens.add(token);
             answer(caller, AuthenticateResponse.newBuilder().setToken(token).build());
