@@ -9,9 +9,11 @@ import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -34,6 +36,11 @@ class StoredLeaseThreadsTest {
     private final AtomicLong clock = new AtomicLong(5);
     private final CountDownLatch revoked = new CountDownLatch(LEASES);
     private final LeaseStore book = new LeaseStore(LeaseOptions.of(2, Checkpoints.ON), clock::get, Runnable::run);
+    private final Log log = new Log();
+    private final LeaseRenewals renewals = new LeaseRenewals(book, log);
+
+    /** One renewal for each lease, made while its revocation is being proposed. */
+    private final Queue<CompletableFuture<Long>> lateAnswers = new ConcurrentLinkedQueue<>();
 
     @AfterEach
     void stop() {
@@ -44,8 +51,6 @@ class StoredLeaseThreadsTest {
 
     @Test
     void every_lease_is_revoked_once_and_every_renewal_completes() throws Exception {
-        Log log = new Log();
-        LeaseRenewals renewals = new LeaseRenewals(book, log);
         LeaseReaper reaper = new LeaseReaper(book, log, LeaseReaper.Limits.defaults(), reaping, clock::get);
         book.promote(Duration.ofSeconds(1), 1);
         for (long id = 1; id <= LEASES; id++) {
@@ -58,7 +63,7 @@ class StoredLeaseThreadsTest {
         List<Future<List<CompletableFuture<Long>>>> renewers = new ArrayList<>();
         for (int i = 0; i < RENEWERS; i++) {
             Random random = new Random(i);
-            renewers.add(renewing.submit(() -> renewMany(renewals, random)));
+            renewers.add(renewing.submit(() -> renewMany(random)));
         }
         for (int second = 0; second < 400; second++) {
             clock.addAndGet(TimeUnit.SECONDS.toNanos(1));
@@ -73,12 +78,16 @@ class StoredLeaseThreadsTest {
             reaping.submit(reaper::check).get();
         }
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)).get();
-        assertThat(answers).extracting(CompletableFuture::join).contains(0L).anyMatch(ttl -> ttl > 0);
+        assertThat(answers).extracting(CompletableFuture::join).anyMatch(ttl -> ttl > 0);
+        assertThat(lateAnswers)
+                .hasSize(LEASES)
+                .extracting(CompletableFuture::join)
+                .containsOnly(0L);
         assertThat(book.size()).isZero();
         assertThat(book.leaseOf(Bytes.fromUtf8("k1"))).isZero();
     }
 
-    private static List<CompletableFuture<Long>> renewMany(LeaseRenewals renewals, Random random) {
+    private List<CompletableFuture<Long>> renewMany(Random random) {
         List<CompletableFuture<Long>> answers = new ArrayList<>();
         for (int i = 0; i < 50_000; i++) {
             answers.add(renewals.renew(1L + random.nextInt(LEASES)).toCompletableFuture());
@@ -89,6 +98,7 @@ class StoredLeaseThreadsTest {
     private final class Log implements LeaseProposals {
         @Override
         public CompletionStage<?> revoke(long id, long term) {
+            lateAnswers.add(renewals.renew(id).toCompletableFuture());
             return CompletableFuture.runAsync(
                     () -> {
                         assertThat(book.revoke(id)).containsExactly(Bytes.fromUtf8("k" + id));
