@@ -87,6 +87,7 @@ final class SendTracerTest {
         serverLoop.shutdownGracefully(0, 0, TimeUnit.SECONDS).await();
     }
 
+    /** The client must keep its connection while the server is paused, so nothing else may probe the server. */
     private Client connect() {
         TlsOptions tls = new TlsOptions(
                 Optional.of(certificate.file()),
@@ -97,6 +98,8 @@ final class SendTracerTest {
         return Client.builder()
                 .endpoints(List.of("127.0.0.1:" + server.getPort()))
                 .tls(tls)
+                .followMembers(false)
+                .connectTimeout(Requests.TIMEOUT)
                 .build();
     }
 
