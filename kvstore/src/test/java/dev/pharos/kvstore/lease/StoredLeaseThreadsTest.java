@@ -53,13 +53,17 @@ class StoredLeaseThreadsTest {
     void every_lease_is_revoked_once_and_every_renewal_completes() throws Exception {
         LeaseReaper reaper = new LeaseReaper(book, log, LeaseReaper.Limits.defaults(), reaping, clock::get);
         book.promote(Duration.ofSeconds(1), 1);
+        CountDownLatch firstGrants = new CountDownLatch(1_000);
         for (long id = 1; id <= LEASES; id++) {
             long lease = id;
             applying.execute(() -> {
                 book.grant(lease, 2 + lease % 900);
                 book.attach(Bytes.fromUtf8("k" + lease), lease);
+                firstGrants.countDown();
             });
         }
+        // Half of these leases outlive the renewers, so some renewals succeed however the threads are scheduled.
+        firstGrants.await();
         List<Future<List<CompletableFuture<Long>>>> renewers = new ArrayList<>();
         for (int i = 0; i < RENEWERS; i++) {
             Random random = new Random(i);
