@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Get;
 import dev.pharos.server.embedded.LocalMemberAddress;
 import java.io.File;
 import java.io.IOException;
@@ -58,6 +60,8 @@ class FrameworksTest extends AgentFixture {
     @Test
     void dubbo_registers_calls_by_interface_and_notices_a_crashed_provider() throws Exception {
         Program stock = dubbo("stock", "dubbo.protocol.port=" + stockPort);
+        // Dubbo's extension can overwrite a provider that registers during a subscription with its older list.
+        awaitDubboProvider();
         dubbo("orders", "dubbo.consumer.check=false http.port=" + ordersPort);
         awaitCallsTo(stockPort);
 
@@ -102,6 +106,15 @@ class FrameworksTest extends AgentFixture {
                 .map(entry -> entry.getAsJsonObject().getAsJsonObject("Service"))
                 .map(service -> service.get("Port").getAsInt())
                 .containsExactly(port));
+    }
+
+    private void awaitDubboProvider() {
+        try (Client client = Client.connect(cluster.clientUrl())) {
+            await().until(() -> client.kv()
+                    .scan(Get.prefix("/dubbo/app.Application%24Stock/providers/"))
+                    .findAny()
+                    .isPresent());
+        }
     }
 
     /** Waits until ten consecutive calls succeed, and reach exactly the instances with these ports. */
