@@ -30,7 +30,7 @@ final class ToStringTest {
     void every_public_class_with_objects_has_a_toString() throws IOException {
         try (Stream<Path> files = Files.walk(CLASSES)) {
             List<String> missing = files.map(file -> CLASSES.relativize(file).toString())
-                    .filter(file -> file.endsWith(".class") && !file.endsWith("package-info.class"))
+                    .filter(file -> file.endsWith(".class") && !file.endsWith("-info.class"))
                     .filter(file -> !file.contains("/internal/"))
                     .map(ToStringTest::load)
                     .filter(type -> Modifier.isPublic(type.getModifiers()) && hasObjects(type) && !hasToString(type))
