@@ -105,6 +105,15 @@ class LauncherTest {
     }
 
     @Test
+    void a_class_archive_is_used_without_its_machine_code() throws IOException {
+        Path script = distribution();
+        Files.createFile(script.getParent().resolveSibling("pharos-25.aot"));
+        Path java = Launcher.java(folder.resolve("jdk"), "25");
+
+        assertThat(run(script, Map.of("JAVA_HOME", java.toString())).out()).contains("<-XX:AOTCache=", "/aot.options>");
+    }
+
+    @Test
     void the_server_and_the_tests_share_their_options() throws IOException {
         Path script = distribution();
         Path java = Launcher.java(folder.resolve("jdk"), "17.0.9");

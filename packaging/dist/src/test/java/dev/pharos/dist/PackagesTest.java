@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,13 @@ class PackagesTest {
     @ValueSource(strings = {".tar.gz", ".zip", "-linux-x64.tar.gz"})
     void an_archive_runs_where_it_is_unpacked(String suffix) throws Exception {
         scenario("archive", Map.of("JAVA_HOME", System.getProperty("java.home")), Packages.file(suffix));
+    }
+
+    @Test
+    @Timeout(600)
+    void a_package_runs_on_an_older_processor_than_it_was_built_on() throws Exception {
+        Prerequisites.program("qemu-x86_64");
+        scenario("old-processor", Map.of(), Packages.file("-linux-x64.tar.gz"));
     }
 
     @ParameterizedTest
