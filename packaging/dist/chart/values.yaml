@@ -45,8 +45,8 @@ resources:
   limits:
     memory: 1Gi
 
-# Environment variables for the members. Every server flag can be set this way, and null removes a variable. A PHAROS_
-# variable overrides the ETCD_ variable with the same name.
+# Environment variables for the members. Every server flag can be set this way, including those that the chart sets,
+# and null removes a variable. A PHAROS_ variable overrides the ETCD_ variable with the same name.
 env:
   PHAROS_ENABLE_V2: false
   PHAROS_REJECT_EMPTY_PASSWORDS: true

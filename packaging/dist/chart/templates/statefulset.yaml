@@ -1,8 +1,50 @@
-{{- define "pharos.memberEnv" -}}
+{{- define "pharos.defaultEnv" -}}
 {{- $host := printf "$(PHAROS_NAME).%s" (include "pharos.domain" .) }}
 {{- $client := include "pharos.clientScheme" . }}
 {{- $peer := include "pharos.peerScheme" . }}
 {{- $tls := .Values.tls -}}
+- {name: PHAROS_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+- {name: PHAROS_DATA_DIR, value: "{{ .Values.persistence.mountPath }}/{{ .Values.persistence.directory }}"}
+- {name: PHAROS_AUTO_JOIN, value: "true"}
+- {name: PHAROS_LISTEN_CLIENT_URLS, value: "{{ $client }}://0.0.0.0:2379"}
+- {name: PHAROS_LISTEN_PEER_URLS, value: "{{ $peer }}://0.0.0.0:2380"}
+- {name: PHAROS_LISTEN_METRICS_URLS, value: "http://0.0.0.0:2381"}
+- {name: PHAROS_ADVERTISE_CLIENT_URLS, value: "{{ $client }}://{{ $host }}:2379"}
+- {name: PHAROS_INITIAL_ADVERTISE_PEER_URLS, value: "{{ $peer }}://{{ $host }}:2380"}
+- {name: ETCDCTL_ENDPOINTS, value: "{{ $client }}://{{ $host }}:2379"}
+{{- include "pharos.clientEnv" . | nindent 0 }}
+{{- if include "pharos.authSecret" . }}
+- {name: PHAROS_BOOTSTRAP_FILE, value: /tmp/bootstrap}
+{{- /* A member logs in to join only if its peers run etcd, or do not use TLS. */}}
+- {name: PHAROS_DISCOVERY_USER, value: root}
+- {name: PHAROS_DISCOVERY_PASSWORD_FILE, value: /etc/pharos/auth/{{ .Values.auth.existingSecretPasswordKey }}}
+{{- end }}
+{{- if include "pharos.clientSecret" . }}
+- {name: PHAROS_CERT_FILE, value: /etc/pharos/client/{{ $tls.certFilename }}}
+- {name: PHAROS_KEY_FILE, value: /etc/pharos/client/{{ $tls.keyFilename }}}
+- {name: PHAROS_DISCOVERY_CACERT, value: /etc/pharos/client/{{ $tls.caFilename }}}
+- {name: PHAROS_DISCOVERY_CERT, value: /etc/pharos/client/{{ $tls.certFilename }}}
+- {name: PHAROS_DISCOVERY_KEY, value: /etc/pharos/client/{{ $tls.keyFilename }}}
+{{- if $tls.clientCertAuth }}
+- {name: PHAROS_TRUSTED_CA_FILE, value: /etc/pharos/client/{{ $tls.caFilename }}}
+- {name: PHAROS_CLIENT_CERT_AUTH, value: "true"}
+{{- end }}
+{{- end }}
+{{- if include "pharos.peerSecret" . }}
+- {name: PHAROS_PEER_CERT_FILE, value: /etc/pharos/peer/{{ $tls.certFilename }}}
+- {name: PHAROS_PEER_KEY_FILE, value: /etc/pharos/peer/{{ $tls.keyFilename }}}
+- {name: PHAROS_PEER_TRUSTED_CA_FILE, value: /etc/pharos/peer/{{ $tls.caFilename }}}
+- {name: PHAROS_PEER_CLIENT_CERT_AUTH, value: "true"}
+{{- if not $tls.peerSecret }}
+{{- /* The generated CA has signed only the members' certificate, so their addresses need no check. */}}
+- {name: PHAROS_PEER_SKIP_CLIENT_SAN_VERIFICATION, value: "true"}
+{{- end }}
+{{- end }}
+- {name: PHAROS_AUDIT_LOG, value: {{ .Values.persistence.mountPath }}/audit.log}
+{{- end }}
+
+{{/* The values replace the defaults by name, because the API server rejects a variable that appears twice. */}}
+{{- define "pharos.memberEnv" -}}
 envFrom:
   - configMapRef:
       name: {{ include "pharos.fullname" . }}-members
@@ -10,45 +52,10 @@ envFrom:
       name: {{ include "pharos.fullname" . }}-founding
       optional: true
 env:
-  - {name: PHAROS_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-  - {name: PHAROS_DATA_DIR, value: "{{ .Values.persistence.mountPath }}/{{ .Values.persistence.directory }}"}
-  - {name: PHAROS_AUTO_JOIN, value: "true"}
-  - {name: PHAROS_LISTEN_CLIENT_URLS, value: "{{ $client }}://0.0.0.0:2379"}
-  - {name: PHAROS_LISTEN_PEER_URLS, value: "{{ $peer }}://0.0.0.0:2380"}
-  - {name: PHAROS_LISTEN_METRICS_URLS, value: "http://0.0.0.0:2381"}
-  - {name: PHAROS_ADVERTISE_CLIENT_URLS, value: "{{ $client }}://{{ $host }}:2379"}
-  - {name: PHAROS_INITIAL_ADVERTISE_PEER_URLS, value: "{{ $peer }}://{{ $host }}:2380"}
-  - {name: ETCDCTL_ENDPOINTS, value: "{{ $client }}://{{ $host }}:2379"}
-  {{- include "pharos.clientEnv" . | nindent 2 }}
-  {{- if include "pharos.authSecret" . }}
-  - {name: PHAROS_BOOTSTRAP_FILE, value: /tmp/bootstrap}
-  {{- /* A member logs in to join only if its peers run etcd, or do not use TLS. */}}
-  - {name: PHAROS_DISCOVERY_USER, value: root}
-  - {name: PHAROS_DISCOVERY_PASSWORD_FILE, value: /etc/pharos/auth/{{ .Values.auth.existingSecretPasswordKey }}}
+  {{- range include "pharos.defaultEnv" . | fromYamlArray }}
+  {{- if not (hasKey $.Values.env .name) }}
+  - {{ toJson . }}
   {{- end }}
-  {{- if include "pharos.clientSecret" . }}
-  - {name: PHAROS_CERT_FILE, value: /etc/pharos/client/{{ $tls.certFilename }}}
-  - {name: PHAROS_KEY_FILE, value: /etc/pharos/client/{{ $tls.keyFilename }}}
-  - {name: PHAROS_DISCOVERY_CACERT, value: /etc/pharos/client/{{ $tls.caFilename }}}
-  - {name: PHAROS_DISCOVERY_CERT, value: /etc/pharos/client/{{ $tls.certFilename }}}
-  - {name: PHAROS_DISCOVERY_KEY, value: /etc/pharos/client/{{ $tls.keyFilename }}}
-  {{- if $tls.clientCertAuth }}
-  - {name: PHAROS_TRUSTED_CA_FILE, value: /etc/pharos/client/{{ $tls.caFilename }}}
-  - {name: PHAROS_CLIENT_CERT_AUTH, value: "true"}
-  {{- end }}
-  {{- end }}
-  {{- if include "pharos.peerSecret" . }}
-  - {name: PHAROS_PEER_CERT_FILE, value: /etc/pharos/peer/{{ $tls.certFilename }}}
-  - {name: PHAROS_PEER_KEY_FILE, value: /etc/pharos/peer/{{ $tls.keyFilename }}}
-  - {name: PHAROS_PEER_TRUSTED_CA_FILE, value: /etc/pharos/peer/{{ $tls.caFilename }}}
-  - {name: PHAROS_PEER_CLIENT_CERT_AUTH, value: "true"}
-  {{- if not $tls.peerSecret }}
-  {{- /* The generated CA has signed only the members' certificate, so their addresses need no check. */}}
-  - {name: PHAROS_PEER_SKIP_CLIENT_SAN_VERIFICATION, value: "true"}
-  {{- end }}
-  {{- end }}
-  {{- if not (hasKey .Values.env "PHAROS_AUDIT_LOG") }}
-  - {name: PHAROS_AUDIT_LOG, value: {{ .Values.persistence.mountPath }}/audit.log}
   {{- end }}
   {{- range $variable, $value := .Values.env }}
   {{- if not (kindIs "invalid" $value) }}

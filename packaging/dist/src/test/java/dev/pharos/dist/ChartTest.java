@@ -57,6 +57,15 @@ class ChartTest {
     }
 
     @Test
+    void the_values_replace_or_remove_a_variable_that_the_chart_sets() throws IOException, InterruptedException {
+        String values = "--set=env.PHAROS_ADVERTISE_CLIENT_URLS=https://lb.example:2379,env.PHAROS_AUDIT_LOG=null";
+        assertThat(Packages.run("helm", "template", "chart", "--show-only=templates/statefulset.yaml", values))
+                .containsOnlyOnce("PHAROS_ADVERTISE_CLIENT_URLS")
+                .contains("https://lb.example:2379", "PHAROS_INITIAL_ADVERTISE_PEER_URLS")
+                .doesNotContain("PHAROS_AUDIT_LOG");
+    }
+
+    @Test
     void the_peer_port_is_protected_unless_the_values_say_otherwise() throws IOException, InterruptedException {
         assertThat(Packages.run("helm", "template", "chart"))
                 .contains("PHAROS_PEER_CLIENT_CERT_AUTH")
