@@ -237,10 +237,22 @@ final class ConsulTest {
         }
     }
 
+    @Test
+    void the_agent_describes_itself_like_a_client_agent() {
+        assertThat(new ApiClient(CONSUL.port(), "/", CONSUL.headers()).get("").status())
+                .isEqualTo(200);
+        assertThat(CONSUL.get("agent/self").at("Stats.consul.server")).containsExactly("false");
+        assertThat(CONSUL.get("agent/members?wan=1").at("Name"))
+                .containsExactly(CONSUL.get("agent/members").at("Name").get(0) + "."
+                        + CONSUL.get("agent/self").at("Config.Datacenter").get(0));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             PUT    | agent/service/register | {'Name':'a','Check':{'Args':['id']}}                | 501 | --services-dir
             PUT    | agent/service/register | {'Name':'a','Connect':{'Native':true}}               | 501 | Connect
+            PUT    | agent/service/register | {'Name':'a','Connect':{'sidecar_service':{}}}        | 501 | Connect
+            PUT    | agent/check/register   | {'Name':'a','TTL':'1s','ServiceID':'none'}           | 500 | not exist
             PUT    | agent/service/register | {'Name':'a','Prot':1}                                | 400 | Prot
             PUT    | agent/service/register | {'Name':'a','Check':{'HTTP':'file:/','Interval':1}} | 400 | URL
             PUT    | agent/service/register | {'Name':'a/b'}                                       | 400 | slash

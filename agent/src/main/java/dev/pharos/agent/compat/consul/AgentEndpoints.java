@@ -107,7 +107,9 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
 
     private CompletableFuture<?> register(ConsulRequest call) {
         JsonFields fields = call.body();
-        if (Stream.of("Kind", "Connect", "Proxy", "SocketPath").anyMatch(fields::has)) {
+        // An empty object asks for a sidecar with the default settings.
+        if (Stream.of("Kind", "Connect", "Proxy", "SocketPath").anyMatch(fields::has)
+                || fields.object("Connect").value("SidecarService").isPresent()) {
             throw ConsulApi.unsupported("connect");
         }
         Stream.of("Namespace", "Partition").forEach(name -> ConsulRequest.requireDefault(name, fields.text(name)));
@@ -131,7 +133,9 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
         String name = fields.text("Name");
         require(!name.isEmpty(), "Missing check name");
         String owner = fields.text("ServiceID");
-        return local.addCheck(writable(call, owner), CheckDefinition.parse(fields, name, name, owner.isEmpty()));
+        Entry entry = choose(call, local.withId(owner))
+                .orElseThrow(() -> new HttpStatusException(500, "ServiceID \"" + owner + "\" does not exist"));
+        return local.addCheck(entry, CheckDefinition.parse(fields, name, name, owner.isEmpty()));
     }
 
     private CompletableFuture<?> maintain(ConsulRequest call, String id) {
@@ -164,7 +168,7 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
     Reply read(String route, ConsulRequest call) {
         return switch (route) {
             case "self" -> call.reply(self());
-            case "members" -> call.reply(JsonBuilder.toJson(List.of(member())));
+            case "members" -> call.reply(JsonBuilder.toJson(List.of(member(call.flag("wan")))));
             case "services" ->
                 call.replyBy(
                         "ID",
@@ -191,8 +195,8 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
         return object("Config", config)
                 .with("DebugConfig", Map.of())
                 .with("Coord", coordinate)
-                .with("Member", member())
-                .with("Stats", Map.of())
+                .with("Member", member(false))
+                .with("Stats", Map.of("consul", Map.of("server", "false")))
                 .with("Meta", ConsulInstance.Node.META)
                 .build();
     }
@@ -215,9 +219,9 @@ record AgentEndpoints(LocalServices local, DiscoveryKeys keys, GuardedView view)
         return call.reply(service).with(Map.of("X-Consul-ContentHash", hash));
     }
 
-    private JsonObject member() {
+    private JsonObject member(boolean isWan) {
         ConsulInstance.Node node = local.node();
-        return object("Name", node.name())
+        return object("Name", isWan ? node.name() + "." + node.site() : node.name())
                 .with("Addr", node.address())
                 .with("Port", 0)
                 .with("Status", 1)

@@ -22,6 +22,7 @@ import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,6 +53,10 @@ public final class ConsulApi implements HttpService.Handler {
             "check/fail/");
     private static final List<String> AGENT_READS =
             List.of("self", "members", "services", "checks", "service/", "health/service/id/", "health/service/name/");
+
+    /** Health checks of the agent itself ask for this page. */
+    private static final String ROOT_PAGE = "Consul Agent API of Pharos. The console is at /ui/ on each member.\n";
+
     private static final Pattern OTHER_PATHS = Pattern.compile(
             "(?s)/v1/(acl|agent|catalog|config|connect|coordinate|discovery-chain|event|health|internal|namespaces?"
                     + "|operator|partitions?|peerings?|query|session|snapshot|txn)(/.*)?");
@@ -185,6 +190,9 @@ public final class ConsulApi implements HttpService.Handler {
     @Override
     public CompletableFuture<Reply> handle(Request request) {
         String path = request.path();
+        if (path.equals("/")) {
+            return completedFuture(Reply.of(200, "text/plain", ROOT_PAGE.getBytes(StandardCharsets.UTF_8)));
+        }
         if (path.equals("/v1/status/leader") || path.equals("/v1/status/peers")) {
             requireMethod(request, List.of("GET"));
             return members()
