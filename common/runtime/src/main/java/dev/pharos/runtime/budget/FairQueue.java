@@ -43,7 +43,20 @@ public final class FairQueue<K, T> {
 
     /** Removes the first item of the owner whose turn it is; returns null if the queue is empty. */
     public @Nullable T poll() {
-        return poll(any -> true);
+        return pollOwnedBy(any -> true);
+    }
+
+    /** Removes the first item of the first owner that may have a turn. The other owners keep their turn. */
+    @Nullable
+    T pollOwnedBy(Predicate<K> mayHaveTurn) {
+        for (Map.Entry<K, Deque<T>> turn : queues.entrySet()) {
+            if (mayHaveTurn.test(turn.getKey())) {
+                T item = turn.getValue().removeFirst();
+                endTurn(turn.getKey(), turn.getValue());
+                return item;
+            }
+        }
+        return null;
     }
 
     /** Removes the first item that is ready. Owners without such an item keep their turn. */
