@@ -1,8 +1,5 @@
 package dev.pharos.agent.dns;
 
-import com.github.benmanes.caffeine.cache.AsyncLoadingCache;
-import com.github.benmanes.caffeine.cache.CacheLoader;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.client.Client;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.formats.registry.InstanceAttributes;
@@ -10,11 +7,9 @@ import dev.pharos.formats.registry.Presence;
 import dev.pharos.formats.registry.ServiceInstance;
 import dev.pharos.formats.registry.SiteShare;
 import dev.pharos.wire.internal.GoDuration;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -27,16 +22,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The services of one site, prepared for queries by name, by node and by address. Thread-safe. */
 public final class ServiceIndex implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ServiceIndex.class.getName());
-    private static final int MAX_HOST_NAMES = 10_000;
-    private static final Duration HOST_NAME_REFRESH = Duration.ofSeconds(30);
 
     private final FollowedServices followed;
     private final Map<String, Service> services = new ConcurrentHashMap<>();
@@ -50,30 +42,7 @@ public final class ServiceIndex implements AutoCloseable {
     /** Names that differ only in case are one name in DNS. Owned by the listener of the followed services. */
     private final Map<String, Map<String, ServiceSnapshot>> spellings = new HashMap<>();
 
-    private final ExecutorService resolver =
-            Executors.newFixedThreadPool(2, new DefaultThreadFactory("host-names", true));
-
-    /** The resolver's queue has at most one task for each host name of the registry. */
-    private final AsyncLoadingCache<String, List<InetAddress>> hostNames = Caffeine.newBuilder()
-            .maximumSize(MAX_HOST_NAMES)
-            .refreshAfterWrite(HOST_NAME_REFRESH)
-            .executor(resolver)
-            .buildAsync(new CacheLoader<String, List<InetAddress>>() {
-                @Override
-                public List<InetAddress> load(String host) {
-                    return reload(host, List.of());
-                }
-
-                @Override
-                public List<InetAddress> reload(String host, List<InetAddress> known) {
-                    try {
-                        return List.of(InetAddress.getAllByName(host));
-                    } catch (UnknownHostException unknown) {
-                        LOG.log(Level.WARNING, "cannot resolve the host of an instance: {0}", unknown.getMessage());
-                        return known;
-                    }
-                }
-            });
+    private final HostAddresses hosts = new HostAddresses(HostAddresses::askSystem);
 
     /** @param address empty if the instance has registered a host name */
     record Instance(ServiceInstance registered, Optional<InetAddress> address, boolean isPreserved) {
@@ -131,7 +100,12 @@ public final class ServiceIndex implements AutoCloseable {
                         ? instances
                         : instancesOf(snapshots.stream().map(ServiceSnapshot::withoutFailover));
         // Starts to resolve host names before the first query needs them.
-        Stream.concat(instances.stream(), own.stream()).forEach(this::addressesOf);
+        hosts.update(
+                label,
+                Stream.concat(instances.stream(), own.stream())
+                        .filter(instance -> instance.address().isEmpty())
+                        .map(instance -> instance.registered().host())
+                        .collect(Collectors.toSet()));
         own.forEach(this::add);
         Service before;
         if (snapshots.isEmpty()) {
@@ -236,12 +210,14 @@ public final class ServiceIndex implements AutoCloseable {
     List<InetAddress> addressesOf(Instance instance) {
         return instance.address()
                 .map(List::of)
-                .orElseGet(() -> hostNames.get(instance.registered().host()).getNow(List.of()));
+                .orElseGet(() -> hosts.get(
+                        instance.registered().service().toLowerCase(Locale.ROOT),
+                        instance.registered().host()));
     }
 
     @Override
     public void close() {
         followed.close();
-        resolver.shutdownNow();
+        hosts.close();
     }
 }
