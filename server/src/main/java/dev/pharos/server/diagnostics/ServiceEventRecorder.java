@@ -1,5 +1,7 @@
 package dev.pharos.server.diagnostics;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.Preconditions;
 import com.google.common.hash.Hashing;
 import com.google.gson.Strictness;
@@ -42,7 +44,11 @@ import java.util.stream.Stream;
 public final class ServiceEventRecorder implements ChangeBatchListener {
     private static final Bytes COPIES = Bytes.fromUtf8(SiteKeys.COPIES);
     private static final Bytes PROXIES = Bytes.fromUtf8("pharos.haproxy/");
+
+    /** How many unavailable instances are remembered. One service cannot displace those of the others. */
     private static final int MAX_UNAVAILABLE = 8192;
+
+    private static final int MAX_UNAVAILABLE_PER_SERVICE = MAX_UNAVAILABLE / 4;
     private static final Set<Cause> UNAVAILABLE = Set.of(Cause.DRAINED, Cause.FAILED, Cause.MAINTENANCE, Cause.CRASHED);
 
     private final ServiceJournal journal;
@@ -52,8 +58,12 @@ public final class ServiceEventRecorder implements ChangeBatchListener {
     /** The commands of the batch that is being applied, by their revisions. */
     private final Map<Long, Origin> origins = new HashMap<>();
 
-    /** The last event of each instance that cannot take calls, by a fingerprint of its name, oldest first. */
-    private final Map<Long, Cause> unavailable = new LinkedHashMap<>();
+    /**
+     * The last event of each instance that cannot take calls, by fingerprints of its service and its ID, oldest first.
+     */
+    private final Map<Long, Map<Long, Cause>> unavailable = new LinkedHashMap<>();
+
+    private int unavailableCount;
 
     private long stagedRevision;
 
@@ -142,8 +152,8 @@ public final class ServiceEventRecorder implements ChangeBatchListener {
         if (originOf(deletion).deletion() == Cause.EXPIRED) {
             journal.add(new ServiceEvent(
                     PROXIES.toUtf8(),
+                    ownerOfProxy(deletion.key()),
                     nameOfProxy(deletion.key()),
-                    "",
                     Cause.EXPIRED,
                     deletion.revision(),
                     System.currentTimeMillis(),
@@ -154,8 +164,20 @@ public final class ServiceEventRecorder implements ChangeBatchListener {
 
     /** Returns whether a revision deleted the status of a proxy because its lease expired. Thread-safe. */
     public boolean isProxyExpiry(Bytes key, long revision) {
-        return journal.last(PROXIES.toUtf8(), nameOfProxy(key), revision, event -> event.revision() == revision)
+        String name = nameOfProxy(key);
+        return journal.last(
+                        PROXIES.toUtf8(),
+                        ownerOfProxy(key),
+                        revision,
+                        event -> event.revision() == revision && event.id().equals(name))
                 .isPresent();
+    }
+
+    /** Returns the registry and the application in a proxy's key. An application can have any number of such keys. */
+    private static String ownerOfProxy(Bytes key) {
+        String name = nameOfProxy(key);
+        int end = name.indexOf('/', name.indexOf('/') + 1);
+        return end < 0 ? "" : name.substring(0, end);
     }
 
     private static String nameOfProxy(Bytes key) {
@@ -223,30 +245,40 @@ public final class ServiceEventRecorder implements ChangeBatchListener {
 
     /** Does not read the previous value, which may be on disk or compacted. */
     private Cause stateBefore(Change change) {
-        return unavailable.getOrDefault(
-                fingerprintOf(
-                        change.registry().root(),
-                        change.key().service(),
-                        change.key().id()),
-                Cause.RECOVERED);
+        return unavailable
+                .getOrDefault(
+                        fingerprintOf(
+                                change.registry().root() + "/" + change.key().service()),
+                        Map.of())
+                .getOrDefault(fingerprintOf(ServiceEvent.idOf(change.key().id())), Cause.RECOVERED);
     }
 
     private void remember(ServiceEvent event) {
-        long instance = fingerprintOf(event.registry(), event.service(), event.id());
+        long service = fingerprintOf(event.registry() + "/" + event.service());
+        Map<Long, Cause> own = unavailable.computeIfAbsent(service, first -> new LinkedHashMap<>(2));
+        unavailableCount -= own.size();
         if (UNAVAILABLE.contains(event.cause())) {
-            unavailable.put(instance, event.cause());
-            if (unavailable.size() > MAX_UNAVAILABLE) {
-                unavailable.remove(unavailable.keySet().iterator().next());
-            }
+            own.put(fingerprintOf(event.id()), event.cause());
         } else if (event.cause().isOfRecord()) {
-            unavailable.remove(instance);
+            own.remove(fingerprintOf(event.id()));
+        }
+        if (own.size() > MAX_UNAVAILABLE_PER_SERVICE) {
+            removeOldest(own);
+        }
+        unavailableCount += own.size();
+        if (own.isEmpty()) {
+            unavailable.remove(service);
+        } else if (unavailableCount > MAX_UNAVAILABLE) {
+            unavailableCount -= removeOldest(unavailable).size();
         }
     }
 
-    private static long fingerprintOf(String registry, String service, String id) {
-        return Hashing.farmHashFingerprint64()
-                .hashUnencodedChars(registry + "/" + service + "/" + ServiceEvent.idOf(id))
-                .asLong();
+    private static <T> T removeOldest(Map<Long, T> oldestFirst) {
+        return requireNonNull(oldestFirst.remove(oldestFirst.keySet().iterator().next()));
+    }
+
+    private static long fingerprintOf(String name) {
+        return Hashing.farmHashFingerprint64().hashUnencodedChars(name).asLong();
     }
 
     /** The few fields of an instance's record that events need. A tenant can make decoding all of them expensive. */

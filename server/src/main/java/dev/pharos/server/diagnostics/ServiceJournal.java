@@ -134,24 +134,48 @@ public final class ServiceJournal {
         }
     }
 
-    /** Shortens the longest logs first, so that a busy service does not displace the events of a quiet one. */
+    /**
+     * Takes from the registries that hold the most. The link to another site can write any number of services into its
+     * copy, which must not displace the local ones.
+     */
     @GuardedBy("this")
     private void shrink(long targetBytes) {
-        for (int limit = MAX_EVENTS * 3 / 4; limit > 0 && bytes > targetBytes; limit = limit * 3 / 4) {
-            bytes = 0;
-            for (ServiceLog log : services.values()) {
-                log.trim(limit);
-                bytes += log.bytes;
+        List<? extends List<Map.Entry<ServiceName, ServiceLog>>> smallestFirst = services.entrySet().stream()
+                .map(each -> Map.entry(each.getKey(), each.getValue()))
+                .collect(Collectors.groupingBy(
+                        each -> each.getKey().registry(), Collectors.toCollection(ArrayList::new)))
+                .values()
+                .stream()
+                .sorted(Comparator.comparingLong(ServiceJournal::bytesOf))
+                .toList();
+        bytes = 0;
+        for (int i = 0; i < smallestFirst.size(); i++) {
+            bytes += shrink(smallestFirst.get(i), (targetBytes - bytes) / (smallestFirst.size() - i));
+        }
+    }
+
+    /**
+     * Shortens the longest logs first, so that a busy service does not displace the events of a quiet one. Returns the
+     * size that remains.
+     */
+    @GuardedBy("this")
+    private long shrink(List<Map.Entry<ServiceName, ServiceLog>> logs, long targetBytes) {
+        for (int limit = MAX_EVENTS * 3 / 4; limit > 0 && bytesOf(logs) > targetBytes; limit = limit * 3 / 4) {
+            for (Map.Entry<ServiceName, ServiceLog> log : logs) {
+                log.getValue().trim(limit);
             }
         }
-        if (bytes > targetBytes) {
-            List<Map.Entry<ServiceName, ServiceLog>> oldestFirst = new ArrayList<>(services.entrySet());
-            oldestFirst.sort(Comparator.comparingLong(each -> each.getValue().newestRevision));
-            for (int i = 0; bytes > targetBytes; i++) {
-                bytes -= oldestFirst.get(i).getValue().bytes;
-                services.remove(oldestFirst.get(i).getKey());
-            }
+        long remaining = bytesOf(logs);
+        logs.sort(Comparator.comparingLong(each -> each.getValue().newestRevision));
+        for (int i = 0; remaining > targetBytes; i++) {
+            remaining -= logs.get(i).getValue().bytes;
+            services.remove(logs.get(i).getKey());
         }
+        return remaining;
+    }
+
+    private static long bytesOf(List<Map.Entry<ServiceName, ServiceLog>> logs) {
+        return logs.stream().mapToLong(log -> log.getValue().bytes).sum();
     }
 
     /** Returns the newest events of the selected services up to a revision, newest first. */

@@ -57,6 +57,20 @@ final class ServiceJournalTest {
     }
 
     @Test
+    void countless_services_of_another_registry_do_not_displace_an_incident() {
+        ServiceJournal journal = open();
+        ServiceEvent incident = next("orders", Cause.EXPIRED);
+        journal.add(incident);
+
+        for (int i = 0; i < 20_000; i++) {
+            journal.add(new ServiceEvent("other", "service" + i, "a", Cause.EXPIRED, ++revision, 1000, "", ""));
+        }
+
+        assertThat(journal.heapBytes()).isLessThanOrEqualTo(LIMIT);
+        assertThat(eventsOf(journal, "orders")).containsExactly(incident);
+    }
+
+    @Test
     void countless_services_stay_within_the_limit() {
         ServiceJournal journal = open();
 

@@ -22,7 +22,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -340,6 +342,29 @@ class ConsolePagesTest {
                 .hasSize(2);
         assertThat(json(client.get("/sd/prometheus").body()).getAsJsonArray()).hasSize(2);
         assertThat(client.get("/sd/prometheus?service=unknown").body()).isEqualTo("[]\n");
+    }
+
+    @Test
+    @Tag("long")
+    void a_huge_service_is_truncated_and_hides_no_other(@TempDir Path folder) throws InterruptedException {
+        try (LocalCluster own = LocalCluster.start(folder)) {
+            ConsoleClient console = ConsoleClient.at(own.clientUrl());
+            console.put("discovery/orders/instances/one", INSTANCE);
+            String huge = INSTANCE.replace("\"x\"", "\"" + "x".repeat(60_000) + "\"");
+            for (int i = 0; i < 420; i++) {
+                console.put("discovery/aaa/instances/" + i, huge);
+            }
+
+            Map<String, Boolean> isTruncated = new HashMap<>();
+            for (JsonElement target : json(console.get("/sd/prometheus").body()).getAsJsonArray()) {
+                JsonObject labels = target.getAsJsonObject().getAsJsonObject("labels");
+                isTruncated.put(
+                        labels.get("__meta_pharos_service").getAsString(), labels.has("__meta_pharos_truncated"));
+            }
+            assertThat(isTruncated).isEqualTo(Map.of("aaa", true, "orders", false));
+            assertThat(console.get("/sd/prometheus?service=aaa").statusCode()).isEqualTo(503);
+            assertThat(console.page("services").toString()).contains("orders");
+        }
     }
 
     @Test

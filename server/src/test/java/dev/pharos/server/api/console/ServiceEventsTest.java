@@ -86,6 +86,29 @@ final class ServiceEventsTest {
     }
 
     @Test
+    @Tag("long")
+    void the_expired_keys_of_a_proxy_do_not_erase_the_events_of_services() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(folder)) {
+            ConsoleClient client = ConsoleClient.at(cluster.clientUrl());
+            put(client, "a", "", 0);
+            for (int lease = 1; lease <= 200; lease++) {
+                String prefix = "pharos.haproxy/discovery/edge/" + lease + "-";
+                String put = "{'request_put':{'key':'%s','lease':" + lease + "}}";
+                client.call("lease/grant", "{'ID':%d,'TTL':3}", lease);
+                client.call(
+                        "kv/txn",
+                        IntStream.range(0, 128)
+                                .mapToObj(id -> put.formatted(ConsoleClient.base64(prefix + id + "/status")))
+                                .collect(Collectors.joining(",", "{'success':[", "]}")));
+            }
+            Await.until(() -> !client.call("lease/leases", "{}").has("leases"));
+            client.put("barrier", "");
+
+            assertThat(causes(client)).containsExactly("registered");
+        }
+    }
+
+    @Test
     void a_mass_expiry_writes_nothing_but_its_deletions() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(folder)) {
             ConsoleClient client = ConsoleClient.at(cluster.clientUrl());

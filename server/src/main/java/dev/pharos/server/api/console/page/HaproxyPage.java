@@ -269,7 +269,7 @@ final class HaproxyPage {
             this.request = request;
             this.keys = keys;
             this.registry = new RegistryReader(keys, RegistryReader.prefixOf(request));
-            registry.forEachInstance("", instance -> {
+            registry.forEachInstanceOfAll(instance -> {
                 instance.registered()
                         .ifPresent(own -> add(instance, own.host(), own.ports().values()));
                 return sourceCount < MAX_SOURCES;

@@ -27,6 +27,9 @@ final class KeyReader {
     private static final int PAGE_BYTES = 256 * 1024;
     private static final int ENTRIES_PER_CLOCK_CHECK = 64;
 
+    /** Reading a pair takes about as long as decoding this many bytes. */
+    static final int PAIR_COST_BYTES = 128;
+
     private final ReadView view;
     private final long revision;
     private final Viewer viewer;
@@ -56,6 +59,16 @@ final class KeyReader {
     /** Returns a reader for another revision, with the time that is left. */
     KeyReader at(long otherRevision) {
         return new KeyReader(view, otherRevision, viewer, Duration.ofNanos(deadlineNanos - System.nanoTime()));
+    }
+
+    /** Returns a reader that has half of the time that is left. */
+    KeyReader withHalfOfTime() {
+        return new KeyReader(view, revision, viewer, Duration.ofNanos((deadlineNanos - System.nanoTime()) / 2));
+    }
+
+    /** Returns an estimate of the work for reading a range, in bytes. It is that of the newest revision. */
+    long costOf(KeyRange range) {
+        return view.pairBytes(range, 0) + PAIR_COST_BYTES * view.count(range);
     }
 
     boolean isOutOfTime() {

@@ -135,12 +135,19 @@ final class OverviewPage {
 
     private void addServices() {
         ServiceTally tally = new ServiceTally();
-        new RegistryReader(request).forEachInstance("", instance -> {
+        Set<String> truncated = new RegistryReader(request).forEachInstanceOfAll(instance -> {
             tally.add(instance);
             return true;
         });
-        if (!request.keys().isOutOfTime()) {
+        boolean isOutOfTime = request.keys().isOutOfTime();
+        if (!isOutOfTime) {
             tally.endService();
+        }
+        tally.unavailable.stream()
+                .filter(service -> !truncated.contains(service))
+                .forEach(service -> problems.add(
+                        new ClusterProblem(ProblemKind.SERVICE_UNAVAILABLE, true, Map.of("service", service))));
+        if (!isOutOfTime && truncated.isEmpty()) {
             json.with("services", tally.services)
                     .with("instances", tally.instances)
                     .with("available", tally.available);
@@ -166,14 +173,14 @@ final class OverviewPage {
                         ProblemKind.SERVICE_VANISHED, Map.of("service", request.counted(service)))));
     }
 
-    /** Counts instances, which arrive service by service, and reports the services without an available instance. */
+    /** Counts instances, which arrive service by service, and collects the services without an available instance. */
     private final class ServiceTally {
         String service = "";
         boolean isCallable = true;
         int services;
         int instances;
         int available;
-        int reported;
+        final List<String> unavailable = new ArrayList<>();
 
         void add(RegistryReader.Instance instance) {
             if (!instance.service().equals(service)) {
@@ -188,9 +195,11 @@ final class OverviewPage {
         }
 
         void endService() {
-            if (!isCallable && !sites.covers(service) && reported++ < MAX_SERVICE_PROBLEMS && !request.isFull()) {
-                problems.add(new ClusterProblem(
-                        ProblemKind.SERVICE_UNAVAILABLE, true, Map.of("service", request.counted(service))));
+            if (!isCallable
+                    && !sites.covers(service)
+                    && unavailable.size() < MAX_SERVICE_PROBLEMS
+                    && !request.isFull()) {
+                unavailable.add(request.counted(service));
             }
         }
     }

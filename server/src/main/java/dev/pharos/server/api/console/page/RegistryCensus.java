@@ -73,16 +73,17 @@ public final class RegistryCensus {
 
     private Set<String> findNames(ReadView view) {
         Set<String> names = new HashSet<>();
+        RegistryReader registry =
+                new RegistryReader(new KeyReader(view, view.revision(), SERVER, TIME_LIMIT), layout.root());
         KeyRange rest = KeyRange.prefix(Bytes.fromUtf8(layout.rootPrefix()));
         for (int visits = 0; visits < MAX_VISITS && names.size() < MAX_SERVICES; visits++) {
             IndexCursor next = view.cursor(rest);
             if (!next.nextLive()) {
                 break;
             }
-            Optional<String> name = layout.parse(next.key()).map(DiscoveryKeys.ParsedKey::service);
+            Optional<String> name = registry.serviceOf(next.key());
             name.filter(service -> service.length() <= MAX_NAME_CHARS).ifPresent(names::add);
             Bytes end = name.map(service -> rangeOf(service).rangeEnd())
-                    .filter(afterService -> afterService.compareTo(next.key()) > 0)
                     .orElse(next.key().successor());
             rest = KeyRange.from(end, rest.rangeEnd());
         }
@@ -96,7 +97,8 @@ public final class RegistryCensus {
 
     private Map<String, Service> countOwn(Set<String> names, ReadView view) {
         KeyReader keys = new KeyReader(view, view.revision(), SERVER, TIME_LIMIT);
-        names.forEach(name -> update(name, view, keys));
+        // The largest services come last, so that only they keep their old numbers if the time is up.
+        new RegistryReader(keys, layout.root()).sortedBySize(names).forEach(name -> update(name, view, keys));
         services.keySet().retainAll(names);
         return Map.copyOf(services);
     }

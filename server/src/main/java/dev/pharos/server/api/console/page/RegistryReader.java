@@ -14,9 +14,16 @@ import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.server.api.console.page.PageRenderer.PageException;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -24,6 +31,9 @@ import java.util.function.Supplier;
 /** Reads the registered instances, in the layout and the format of the discovery client. */
 final class RegistryReader {
     private static final int MAX_JSON_BYTES = 256 * 1024;
+
+    /** About a hundred instances, which take a few milliseconds to read. */
+    private static final int MAX_SMALL_SERVICE_BYTES = 64 * 1024;
 
     private final KeyReader keys;
     private final DiscoveryKeys layout;
@@ -111,18 +121,89 @@ final class RegistryReader {
         return Bytes.fromUtf8(layout.settingsKey(service));
     }
 
-    /**
-     * Passes the instances of a service, or of all if the name is empty, to a visitor until it returns false or the
-     * time is up.
-     */
+    /** Passes the instances of a service to a visitor until it returns false or the time is up. */
     void forEachInstance(String service, Predicate<Instance> visitor) {
-        keys.scan(
-                rangeOf(service),
-                pair -> !keys.isOutOfTime()
-                        && parse(pair.key(), KeyType.INSTANCE)
-                                .map(name -> toInstance(name, pair))
-                                .map(visitor::test)
-                                .orElse(true));
+        forEachInstance(service, pair -> !keys.isOutOfTime(), visitor);
+    }
+
+    /**
+     * Passes the instances of a service to a visitor.
+     *
+     * @param mayContinue is asked before each pair is decoded, whether or not it is an instance
+     * @return false if one of the two functions has ended the scan
+     */
+    boolean forEachInstance(String service, Predicate<EncodedKeyValue> mayContinue, Predicate<Instance> visitor) {
+        boolean[] isComplete = {true};
+        keys.scan(rangeOf(service), pair -> {
+            isComplete[0] = mayContinue.test(pair)
+                    && parse(pair.key(), KeyType.INSTANCE)
+                            .map(name -> toInstance(name, pair))
+                            .map(visitor::test)
+                            .orElse(true);
+            return isComplete[0];
+        });
+        return isComplete[0];
+    }
+
+    /**
+     * Passes the instances of all services to a visitor, one service after the other, until the time is up. A large
+     * service is read after the smaller ones, and gets half of the remaining time, so it cannot hide any of them.
+     *
+     * @param visitor returns false to skip the rest of the instance's service
+     * @return the large services that were not read completely
+     */
+    Set<String> forEachInstanceOfAll(Predicate<Instance> visitor) {
+        Set<String> truncated = new HashSet<>();
+        for (String service : visitSmallServices(small -> forEachInstance(small, visitor))) {
+            KeyReader share = keys.withHalfOfTime();
+            if (!forEachInstance(service, pair -> !share.isOutOfTime(), visitor)) {
+                truncated.add(service);
+            }
+        }
+        return truncated;
+    }
+
+    /**
+     * Passes the names of the small services to a visitor until the time is up.
+     *
+     * @return the names of the other services, the smallest first
+     */
+    List<String> visitSmallServices(Consumer<String> visitor) {
+        List<String> large = new ArrayList<>();
+        KeyRange rest = rangeOf("");
+        while (!keys.isOutOfTime()) {
+            Optional<Bytes> next = keys.walk(rest, entry -> !keys.exists(entry));
+            if (next.isEmpty()) {
+                break;
+            }
+            Optional<String> service = serviceOf(next.get());
+            if (service.isPresent() && costOf(service.get()) > MAX_SMALL_SERVICE_BYTES) {
+                large.add(service.get());
+            } else {
+                service.ifPresent(visitor);
+            }
+            rest = KeyRange.from(
+                    service.map(name -> rangeOf(name).rangeEnd())
+                            .orElse(next.get().successor()),
+                    rest.rangeEnd());
+        }
+        return sortedBySize(large);
+    }
+
+    /** Returns the service in whose prefix a key is, even if the rest of the key is malformed. */
+    Optional<String> serviceOf(Bytes key) {
+        String path = key.toUtf8().substring(layout.rootPrefix().length());
+        // A name that is not valid UTF-8 does not lead back to its keys.
+        return Optional.of(path.substring(0, Math.max(0, path.indexOf('/'))))
+                .filter(name -> !name.isEmpty() && rangeOf(name).contains(key));
+    }
+
+    List<String> sortedBySize(Collection<String> services) {
+        return services.stream().sorted(Comparator.comparingLong(this::costOf)).toList();
+    }
+
+    private long costOf(String service) {
+        return keys.costOf(rangeOf(service));
     }
 
     /** Like {@link #forEachInstance}, for the overrides of instances that are not registered. */

@@ -1,5 +1,6 @@
 package dev.pharos.server.api.console.page;
 
+import com.google.common.base.Ascii;
 import dev.pharos.formats.registry.DiscoveryKeys.KeyType;
 import dev.pharos.formats.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.formats.registry.InstanceOverride;
@@ -13,7 +14,6 @@ import dev.pharos.server.api.console.page.RegistryReader.Instance;
 import dev.pharos.server.diagnostics.ServiceEvent;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class ServicesPage {
     private final RegistryReader registry;
     private final String service;
     private final List<String> filter;
-    private final Map<String, Summary> summaries = new LinkedHashMap<>();
+    private final Map<String, Summary> summaries = new TreeMap<>();
     private final List<JsonBuilder> instances = new ArrayList<>();
     private final List<Map.Entry<Long, JsonBuilder>> overrideLeases = new ArrayList<>();
     private boolean isIncomplete;
@@ -44,6 +44,7 @@ final class ServicesPage {
     /** The instances of one service that match the filter. */
     private static final class Summary {
         private static final int MAX_LABELS = 8;
+        private static final int MAX_LABEL_CHARS = 256;
 
         final Map<String, Integer> statuses = new TreeMap<>();
         final Set<String> zones = new TreeSet<>();
@@ -61,7 +62,8 @@ final class ServicesPage {
             });
         }
 
-        private static void addLabel(Set<String> labels, String label, PageRequest request) {
+        private static void addLabel(Set<String> labels, String text, PageRequest request) {
+            String label = Ascii.truncate(text, MAX_LABEL_CHARS, "...");
             if (!label.isEmpty() && labels.size() < MAX_LABELS && !request.isFull() && !labels.contains(label)) {
                 labels.add(request.counted(label));
             }
@@ -95,7 +97,12 @@ final class ServicesPage {
 
     static JsonBuilder render(PageRequest request) throws InterruptedException {
         ServicesPage page = new ServicesPage(request);
-        page.registry.forEachInstance(page.service, page::add);
+        if (page.service.isEmpty()) {
+            Set<String> truncated = page.registry.forEachInstanceOfAll(page::add);
+            page.isIncomplete |= !truncated.isEmpty();
+        } else {
+            page.registry.forEachInstance(page.service, page::add);
+        }
         List<JsonBuilder> services = new ArrayList<>();
         page.summaries.forEach((name, summary) -> services.add(summary.toJson(name)));
         JsonBuilder json = JsonBuilder.object("services", services)
