@@ -126,7 +126,7 @@ public final class RequestedChanges implements Rpc.Footprint {
     }
 
     /** Returns whether quotas apply. They do not apply to administration, which only the role root may do. */
-    boolean isLimited() {
+    public boolean isLimited() {
         return isLimited;
     }
 

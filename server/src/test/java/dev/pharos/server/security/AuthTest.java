@@ -337,6 +337,48 @@ class AuthTest {
 
     @Test
     @Tag("long")
+    void routine_writes_do_not_rotate_away_logins_and_administration() throws Exception {
+        Path file = folder.resolve("audit.log");
+        UserClient app = start(1, "--audit-log=" + file, "--audit-log-max-size=1", "--audit-log-max-backups=1");
+        String puts = IntStream.range(0, 100)
+                .mapToObj(i -> "success {request_put {key: 'app/%d%s'}}".formatted(i, "k".repeat(200)))
+                .collect(Collectors.joining());
+
+        for (int i = 0; i < 160; i++) {
+            app.call("Txn", puts);
+        }
+        resources.close();
+
+        assertThat(Files.readString(file)).doesNotContain("UserAdd");
+        assertThat(Files.readString(folder.resolve("audit-admin.log")))
+                .contains("UserAdd", "RoleGrantPermission", "AuthEnable", "Authenticate")
+                .doesNotContain("Txn");
+    }
+
+    @Test
+    @Tag("long")
+    void deletions_that_change_nothing_are_limited_in_the_audit_log_and_hide_no_real_one() throws Exception {
+        Path file = folder.resolve("audit.log");
+        UserClient app = start(1, "--audit-log=" + file);
+        String absent = "key: 'app/" + "\\001".repeat(250) + "'";
+        app.call("Put", KEY);
+
+        for (int round = 0; round < 60; round++) {
+            Stream.generate(() -> app.start("DeleteRange", absent))
+                    .limit(100)
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        app.call("DeleteRange", KEY);
+        resources.close();
+
+        List<String> records = Files.readAllLines(file);
+        assertThat(records.size()).isLessThan(5_000);
+        assertThat(records).anyMatch(record -> record.contains("DeleteRange") && record.contains("app/k"));
+    }
+
+    @Test
+    @Tag("long")
     void long_records_of_a_user_are_shortened_before_they_fill_the_audit_log() throws Exception {
         Path file = folder.resolve("audit.log");
         UserClient app = start(1, "--audit-log=" + file);

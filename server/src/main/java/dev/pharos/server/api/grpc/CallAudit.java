@@ -7,18 +7,22 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
+import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Authorizer;
 import dev.pharos.kvstore.auth.Principal;
+import dev.pharos.kvstore.quota.RequestedChanges;
 import dev.pharos.kvstore.v2store.V2Event;
 import dev.pharos.kvstore.v2store.V2Exception;
 import dev.pharos.kvstore.v2store.V2Path;
 import dev.pharos.server.observation.log.AuditLog;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.etcdserverpb.RequestOrBuilder;
@@ -43,6 +47,12 @@ final class CallAudit implements Rpc.Footprint {
     private static final int MAX_KEYS = 256;
 
     private static final int MAX_ERROR_CHARS = 512;
+
+    private static final Set<Status.Code> REJECTIONS = Set.of(
+            Status.Code.INVALID_ARGUMENT,
+            Status.Code.NOT_FOUND,
+            Status.Code.FAILED_PRECONDITION,
+            Status.Code.OUT_OF_RANGE);
 
     /** The fields of requests that say which user, role, lease, member or lock is meant. */
     private static final Set<String> RECORDED_FIELDS = Set.of(
@@ -83,6 +93,13 @@ final class CallAudit implements Rpc.Footprint {
     private boolean hasUsedGrant;
 
     @GuardedBy("this")
+    private boolean isAdministration;
+
+    /** Whether a permitted write has certainly changed no key. */
+    @GuardedBy("this")
+    private boolean isWithoutEffect;
+
+    @GuardedBy("this")
     private int omittedKeys;
 
     @GuardedBy("this")
@@ -109,6 +126,7 @@ final class CallAudit implements Rpc.Footprint {
         isAllowed = allowed;
         // The gate records writes. What remains of a call is a read, or was rejected before it could write.
         isRead = rpc.requirement() != Rpc.Requirement.ROOT && rpc.requirement() != Rpc.Requirement.BACKUP;
+        isAdministration = !isRead && rpc.effect() != Rpc.Effect.READ;
         hasUsedGrant = allowed && authorizer.hasUsedGrant();
         user = authorizer.user().isEmpty() ? user : authorizer.user();
         rpc.visit(request, this);
@@ -120,6 +138,7 @@ final class CallAudit implements Rpc.Footprint {
         isAllowed = true;
         hasUsedGrant = needsGrant;
         user = writer;
+        isAdministration = isAdministration(request);
         if (request instanceof RequestOrBuilder v2) {
             ByteString key = new V2Path(v2.getPathBytes().toString(ISO_8859_1)).toKey();
             writeKeys(KeyRange.from(key.isEmpty() ? ByteString.copyFromUtf8("/") : key, ByteString.EMPTY));
@@ -134,19 +153,45 @@ final class CallAudit implements Rpc.Footprint {
         collect(request);
     }
 
+    private static boolean isAdministration(MessageOrBuilder request) {
+        if (request instanceof RequestOrBuilder v2) {
+            return v2.getPath().startsWith(V2Path.AUTH.latin1());
+        }
+        if (!(request instanceof InternalRaftRequestOrBuilder command)) {
+            return true;
+        }
+        RequestedChanges changes = RequestedChanges.of(command);
+        return !changes.isLimited()
+                || changes.puts().stream().anyMatch(put -> put.getKey().startsWith(Quota.KEYS.toByteString()))
+                || changes.deletions().stream().anyMatch(range -> range.intersects(KeyRange.prefix(Quota.KEYS)));
+    }
+
+    private static boolean hasChangedKeys(TxnResponse txn) {
+        return txn.getResponsesList().stream()
+                .anyMatch(result -> result.hasResponsePut()
+                        || result.getResponseDeleteRange().getDeleted() > 0
+                        || hasChangedKeys(result.getResponseTxn()));
+    }
+
     /** Records the outcome of a write. A client can repeat a rejected one at no cost, so those records are limited. */
     synchronized void onWritten(@Nullable Object response, @Nullable Throwable failure) {
         if (response != null) {
             onResponse(response);
         }
+        isWithoutEffect = response instanceof TxnResponse txn
+                ? !hasChangedKeys(txn)
+                : response instanceof DeleteRangeResponse deletion && deletion.getDeleted() == 0;
         if (failure instanceof V2Exception rejected) {
             v2Index = rejected.index();
+            isWithoutEffect = rejected.code().httpStatus() < 500;
             write("HTTP " + rejected.code().httpStatus(), "");
             return;
         }
         Status status = failure == null
                 ? Status.OK
                 : GrpcResponder.toStatusException(failure).getStatus();
+        isWithoutEffect |= REJECTIONS.contains(status.getCode())
+                || EtcdError.TOO_MANY_REQUESTS.message().equals(status.getDescription());
         hasUsedGrant &=
                 status.getCode() != Status.Code.RESOURCE_EXHAUSTED && status.getCode() != Status.Code.PERMISSION_DENIED;
         write(status);
@@ -254,10 +299,17 @@ final class CallAudit implements Rpc.Footprint {
         record.put("result", result);
         record.put("error", error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS)));
         record.values().removeAll(List.of("", 0L, Set.of(), Map.of()));
-        if (needsUser && !hasUsedGrant) {
+        if (origin.call().equals(Rpc.AUTHENTICATE.fullName())
+                || (isAllowed && origin.call().equals(Rpc.SNAPSHOT.fullName()))) {
+            log.writeAccess(user, record);
+        } else if (needsUser && !hasUsedGrant) {
             log.writeLimited(user, record);
+        } else if (isAdministration && !isWithoutEffect) {
+            log.writeAdministration(user, record);
         } else if (isRead) {
             log.writeRead(user, record);
+        } else if (isWithoutEffect) {
+            log.writeWithoutEffect(user, record);
         } else {
             log.write(user, record);
         }
@@ -270,5 +322,7 @@ final class CallAudit implements Rpc.Footprint {
         arguments.clear();
         omittedKeys = 0;
         hasUsedGrant = false;
+        isAdministration = false;
+        isWithoutEffect = false;
     }
 }

@@ -21,7 +21,8 @@ import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /**
- * The audit log: one JSON object per line, in a file that is rotated. Thread-safe.
+ * The audit log: one JSON object per line, in a file that is rotated. A busy member replaces those files within
+ * minutes, so logins and administration are also written to a second file with its own rotation. Thread-safe.
  *
  * <p>Requests never wait for it. If the disk doesn't keep up or fails, records are lost; they are counted, and the
  * server's log says so.
@@ -40,6 +41,12 @@ public final class AuditLog implements AutoCloseable {
     private enum Kind {
         /** Calls that are rejected or need no permission. A user needs twelve days to fill the default files. */
         UNPRIVILEGED(128 << 10, 1 << 10),
+        /** Logins, successful or not, and snapshots. Other calls of the user must not make them disappear. */
+        ACCESS(128 << 10, 1 << 10),
+
+        /** Permitted writes that have changed nothing, which need no room in the store. */
+        NO_EFFECT(4 << 20, 8 << 10),
+
         /** Long records. Beyond the limit, they are shortened. */
         LONG(4 << 20, 8 << 10),
         /** Permitted reads, which no quota limits. This is enough for about 250 per second. */
@@ -58,7 +65,8 @@ public final class AuditLog implements AutoCloseable {
 
     private static final int MAX_ALLOWANCES = 30_000;
 
-    private final LogLineQueue queue = new LogLineQueue(MAX_QUEUED_LINES, MAX_QUEUED_CHARS);
+    private final LogLineQueue queue;
+    private final LogLineQueue adminQueue;
     private final LogThrottle lossLog = new LogThrottle();
     private final LongConsumer onLost;
     private final ServerLog log;
@@ -92,21 +100,66 @@ public final class AuditLog implements AutoCloseable {
     public AuditLog(Path file, LogRotation rotation, LongConsumer onLost, ServerLog log) throws IOException {
         this.onLost = onLost;
         this.log = log;
-        LogSink sink = new ReportingSink(new RotatingFileSink(file, rotation, Clock.systemUTC(), "rw-------"));
-        new LogWriter(queue, List.of(sink), count -> line(Map.of("lost-records", count))).start("audit-writer");
+        RotatingFileSink all = new RotatingFileSink(file, rotation, Clock.systemUTC(), "rw-------");
+        try {
+            this.adminQueue = startWriter(
+                    new RotatingFileSink(adminFileOf(file), rotation, Clock.systemUTC(), "rw-------"),
+                    "audit-admin-writer");
+        } catch (IOException failure) {
+            all.close();
+            throw failure;
+        }
+        this.queue = startWriter(all, "audit-writer");
+    }
+
+    /** Returns the file for logins and administration: {@code audit-admin.log} for {@code audit.log}. */
+    public static Path adminFileOf(Path file) {
+        return file.resolveSibling(file.getFileName().toString().replaceFirst("(\\.[^.]*)?$", "-admin$1"));
+    }
+
+    private LogLineQueue startWriter(LogSink file, String threadName) {
+        LogLineQueue lines = new LogLineQueue(MAX_QUEUED_LINES, MAX_QUEUED_CHARS);
+        new LogWriter(lines, List.of(new ReportingSink(file)), count -> line(Map.of("lost-records", count)))
+                .start(threadName);
+        return lines;
+    }
+
+    /** Queues the record of a permitted change of the users, roles, quotas or members, for both files. */
+    public void writeAdministration(String user, Map<String, Object> record) {
+        String line = lineOf(user, record);
+        offer(queue, line);
+        offer(adminQueue, line);
+    }
+
+    /**
+     * Queues the record of a login or a snapshot for both files, unless these calls of the user exceed their rate.
+     *
+     * @param user empty for a failed login
+     */
+    public void writeAccess(String user, Map<String, Object> record) {
+        writeWithin(Kind.ACCESS, user, record);
     }
 
     /** Queues the record of a permitted write, with the current time in front. It is never skipped. */
     public void write(String user, Map<String, Object> record) {
-        offer(lineOf(user, record));
+        offer(queue, lineOf(user, record));
     }
 
     /** Queues the record of a permitted read, unless the user's reads exceed their rate. */
     public void writeRead(String user, Map<String, Object> record) {
+        writeUnlessFlood(Kind.READ, user, record);
+    }
+
+    /** Queues the record of a permitted write that has changed nothing, unless such writes exceed their rate. */
+    public void writeWithoutEffect(String user, Map<String, Object> record) {
+        writeUnlessFlood(Kind.NO_EFFECT, user, record);
+    }
+
+    private void writeUnlessFlood(Kind kind, String user, Map<String, Object> record) {
         if (isTrusted(user)) {
             write(user, record);
         } else {
-            writeWithin(Kind.READ, user, record);
+            writeWithin(kind, user, record);
         }
     }
 
@@ -139,7 +192,10 @@ public final class AuditLog implements AutoCloseable {
             }
             String line = lineOf(user, counted);
             allowance.chars.take(line.length(), System.nanoTime());
-            offer(line);
+            offer(queue, line);
+            if (kind == Kind.ACCESS) {
+                offer(adminQueue, line);
+            }
         }
     }
 
@@ -175,8 +231,8 @@ public final class AuditLog implements AutoCloseable {
         return line(shortened);
     }
 
-    private void offer(String line) {
-        if (!queue.offer(line)) {
+    private void offer(LogLineQueue target, String line) {
+        if (!target.offer(line)) {
             reportLoss(1, "the queue is full because the disk is too slow");
         }
     }
@@ -200,6 +256,8 @@ public final class AuditLog implements AutoCloseable {
     @Override
     public void close() {
         queue.close();
+        adminQueue.close();
+        adminQueue.awaitWritten(CLOSE_TIMEOUT.toNanos());
         queue.awaitWritten(CLOSE_TIMEOUT.toNanos());
     }
 
