@@ -1,7 +1,6 @@
 package dev.pharos.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
@@ -22,18 +21,19 @@ import dev.pharos.testkit.network.Route;
 import dev.pharos.testkit.resource.ResourceStack;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.testservers.ServerProcesses;
+import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
-import dev.pharos.wire.proto.v3lockpb.LockGrpc;
-import dev.pharos.wire.proto.v3lockpb.LockRequest;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Clients that do nothing but wait on a follower must continue elsewhere when that follower cannot apply. */
+/** Our clients, if they do nothing but wait on a follower, must continue elsewhere when that follower cannot apply. */
 @Tag("long")
 @Timeout(180)
 final class SickFollowerTest {
@@ -130,7 +130,6 @@ final class SickFollowerTest {
     void waiters_move_to_another_member_and_keep_their_places(Fault fault) throws Exception {
         Session own = session(healthy);
         LockHandle holder = DistributedLock.of(own, "lock").acquire(Await.TIMEOUT);
-        LockHandle etcdHolder = DistributedLock.of(own, "etcd").acquire(Await.TIMEOUT);
         AutoCloseable leader =
                 Election.of(own, "election").campaignAsync("first").get();
         CompletableFuture<?> lock =
@@ -142,17 +141,15 @@ final class SickFollowerTest {
         ServiceView orders =
                 resources.push(DiscoveryClient.of(clientOfFollower())).service("orders");
         orders.ready().get();
-        EtcdClient etcd = new EtcdClient(own.leaseAsync().get().id());
-        List.of("lock/", "election/", "etcd/").forEach(queue -> awaitKeys(queue, 2));
+        EtcdClient etcd = new EtcdClient();
+        List.of("lock/", "election/").forEach(queue -> awaitKeys(queue, 2));
         List<CompletableFuture<?>> later = List.of(
                 DistributedLock.of(session(healthy), "lock").acquireAsync(),
-                DistributedLock.of(session(healthy), "etcd").acquireAsync(),
                 Election.of(session(healthy), "election").campaignAsync("third"));
-        List.of("lock/", "election/", "etcd/").forEach(queue -> awaitKeys(queue, 3));
+        List.of("lock/", "election/").forEach(queue -> awaitKeys(queue, 3));
 
         inject(fault);
         holder.commitAndRelease(Txn.of(Put.of("data", "1")));
-        etcdHolder.close();
         leader.close();
         WorkQueue.of(own, "queue").add("item");
         resources
@@ -163,52 +160,46 @@ final class SickFollowerTest {
         assertThat(election).succeedsWithin(Await.TIMEOUT);
         assertThat(item).succeedsWithin(Await.TIMEOUT);
         Await.until("the instance is seen", () -> orders.snapshot().available().size() == 1);
-        etcd.assertSentAway(fault);
+        etcd.assertOnlyWatchWithLeaderHasEnded();
         assertThat(later).noneMatch(CompletableFuture::isDone);
     }
 
-    /** The calls of a client of etcd that does not require a leader. */
+    /** The streams of a client of etcd. */
     private final class EtcdClient {
         private final ManagedChannel channel = Grpc.newChannelBuilder(
                         cluster.endpoints()[follower], InsecureChannelCredentials.create())
                 .build();
-        private final CompletableFuture<Status.Code> lock = new CompletableFuture<>();
         private final CompletableFuture<Status.Code> watch = new CompletableFuture<>();
+        private final CompletableFuture<Status.Code> watchWithLeader = new CompletableFuture<>();
         private final CompletableFuture<Status.Code> renewals = new CompletableFuture<>();
-        private final ByteString name = ByteString.copyFromUtf8("etcd");
-        private final LockRequest request;
+        private final ByteString key = ByteString.copyFromUtf8("etcd");
 
-        EtcdClient(long lease) {
+        EtcdClient() {
             resources.push(channel::shutdownNow);
-            request = LockRequest.newBuilder().setName(name).setLease(lease).build();
+            Metadata hasLeader = new Metadata();
+            hasLeader.put(CallHeaders.HAS_LEADER, "true");
+            WatchRequest create = WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key))
+                    .build();
+            WatchGrpc.newStub(channel).watch(endInto(watch)).onNext(create);
             WatchGrpc.newStub(channel)
-                    .watch(endInto(watch))
-                    .onNext(WatchRequest.newBuilder()
-                            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(name))
-                            .build());
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(hasLeader))
+                    .watch(endInto(watchWithLeader))
+                    .onNext(create);
             LeaseGrpc.newStub(channel).leaseKeepAlive(endInto(renewals));
-            LockGrpc.newStub(channel).lock(request, endInto(lock));
+            assertServesLocalReads();
         }
 
-        void assertSentAway(Fault fault) {
-            assertThat(lock).succeedsWithin(Await.TIMEOUT).isEqualTo(Status.Code.UNAVAILABLE);
-            assertThat(healthy.rpc().locks().lock(request, Await.TIMEOUT)).succeedsWithin(Await.TIMEOUT);
-            assertThat(KVGrpc.newBlockingStub(channel)
-                            .range(RangeRequest.newBuilder()
-                                    .setKey(name)
-                                    .setSerializable(true)
-                                    .build())
-                            .hasHeader())
-                    .isTrue();
-            if (fault == Fault.PARTITION) {
-                assertThat(watch).isNotDone();
-            } else if (fault != Fault.ONE_WAY_PARTITION) {
-                assertThat(watch).succeedsWithin(Await.TIMEOUT).isEqualTo(Status.Code.UNAVAILABLE);
-                assertThat(renewals).succeedsWithin(Await.TIMEOUT).isEqualTo(Status.Code.UNAVAILABLE);
-                assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel)
-                                .range(RangeRequest.newBuilder().setKey(name).build()))
-                        .hasMessageContaining("no leader");
-            }
+        void assertOnlyWatchWithLeaderHasEnded() {
+            assertThat(watchWithLeader).succeedsWithin(Await.TIMEOUT).isEqualTo(Status.Code.UNAVAILABLE);
+            assertServesLocalReads();
+            assertThat(List.of(watch, renewals)).noneMatch(CompletableFuture::isDone);
+        }
+
+        private void assertServesLocalReads() {
+            RangeRequest read =
+                    RangeRequest.newBuilder().setKey(key).setSerializable(true).build();
+            assertThat(KVGrpc.newBlockingStub(channel).range(read).hasHeader()).isTrue();
         }
 
         private <T> StreamObserver<T> endInto(CompletableFuture<Status.Code> end) {

@@ -8,6 +8,7 @@ import dev.pharos.kvstore.operations.AutoMaintenance;
 import dev.pharos.kvstore.operations.AutoMaintenance.History;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.V2Operations;
+import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.server.api.console.WebConsole;
 import dev.pharos.server.api.console.page.LeaseExpiries;
@@ -37,8 +38,8 @@ import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.ServerMetrics;
 import dev.pharos.server.process.GrpcServiceSet;
 import dev.pharos.server.process.GrpcServiceSet.ServiceContext;
-import dev.pharos.server.process.GrpcServiceSet.WaitingCalls;
 import dev.pharos.server.process.telemetry.OverloadLog;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.Tenant;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
@@ -101,8 +102,8 @@ record ClientApiFactory(
                 options().service().limits().maxTxnOps());
     }
 
-    /** Starts to send clients to other members whenever this member has no leader or is stalled. */
-    AvailabilityInterceptor startAvailabilityChecks(WaitingCalls waiting, V2Api v2) {
+    /** Starts to end the calls that require a leader whenever this member has no leader or is stalled. */
+    AvailabilityInterceptor startAvailabilityChecks(WatchHub hub) {
         // The clients of a sole voter have nowhere to go, and its renewals must continue while it cannot apply.
         Supplier<CompletionStage<?>> read = () -> member.reads().isImmediate()
                 ? member.reads().confirm()
@@ -113,21 +114,17 @@ record ClientApiFactory(
         monitor.start(context.pools().timer(), options().raft().election(), new AvailabilityMonitor.Listener() {
             @Override
             public void leaderLost() {
-                calls.leaderLost();
-                waiting.hub().leaderLost();
-            }
-
-            @Override
-            public void cutOff() {
-                waiting.turns().endAll(AvailabilityInterceptor.STALLED);
+                endCalls(EtcdError.NO_LEADER);
             }
 
             @Override
             public void stalled() {
-                calls.stalled();
-                waiting.hub().endAll(AvailabilityInterceptor.STALLED);
-                waiting.turns().endAll(AvailabilityInterceptor.STALLED);
-                v2.endCurrentWatches();
+                endCalls(AvailabilityInterceptor.STALLED);
+            }
+
+            private void endCalls(EtcdError why) {
+                calls.endCallsThatRequireLeader(why);
+                hub.endStreamsThatRequireLeader(why);
             }
         });
         return calls;

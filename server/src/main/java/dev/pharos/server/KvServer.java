@@ -35,7 +35,7 @@ import dev.pharos.raft.storage.LogIdentity;
 import dev.pharos.raft.storage.MemberStorage;
 import dev.pharos.runtime.budget.HeapBudget;
 import dev.pharos.server.api.console.WebConsole;
-import dev.pharos.server.api.gateway.ResponseMemoryLimiter;
+import dev.pharos.server.api.gateway.JsonResponseEncoder;
 import dev.pharos.server.api.http.HttpRouter.Monitoring;
 import dev.pharos.server.api.v2.V2Api;
 import dev.pharos.server.api.v2.V2PeerStatistics;
@@ -112,6 +112,7 @@ import dev.pharos.server.process.telemetry.PeerEventReporter;
 import dev.pharos.server.process.telemetry.SnapshotInstallLog;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.wire.internal.LogPosition;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import java.time.Duration;
 import java.util.Optional;
@@ -327,6 +328,7 @@ public final class KvServer implements AutoCloseable {
         WatchHubContext context =
                 WatchHubContext.of(MetricsBindings.watchListener(metrics), onFailure, () -> eventLoops.awaitTasks());
         WatchHub hub = resources.register(WatchHub.start(store.history(), componentOptions.watches(), context));
+        metrics.watches().pendingEvents.setSource(hub::pendingEvents);
         return new WaitingCalls(hub, pools.timer());
     }
 
@@ -418,10 +420,15 @@ public final class KvServer implements AutoCloseable {
         return new MemberContext(
                 node,
                 createProposer(node, memberId),
-                new LinearizableReads(node, memberId, MetricsBindings.readCallbacks(metrics)),
+                new LinearizableReads(node, memberId, MetricsBindings.readCallbacks(metrics), this::loopExecutorOf),
                 store::replicatedState,
                 new OperationMetricsRecorder(metrics),
                 limits);
+    }
+
+    /** A request of another member continues on its own loop, where it doesn't wait behind those of clients. */
+    private Executor loopExecutorOf(Tenant tenant) {
+        return (peerLoops.isCurrent() ? peerLoops : eventLoops).executorOf(tenant);
     }
 
     private KvStateMachine createStateMachine(LeadershipListener leadership, PeerMembershipSync membership) {
@@ -577,7 +584,7 @@ public final class KvServer implements AutoCloseable {
         GrpcServiceSet services = apis.services();
         V2Api v2 = resources.register(apis.createV2(network, peerStatistics));
         GrpcServerConfig grpc = apis.createGrpc(
-                apis.startAvailabilityChecks(observers.waiting(), v2),
+                apis.startAvailabilityChecks(observers.waiting().hub()),
                 console,
                 diagnostics.monitor().timeline(),
                 accounts,
@@ -589,10 +596,12 @@ public final class KvServer implements AutoCloseable {
                 metrics::write,
                 pools.readers(),
                 new ResponseSender(componentOptions.memory().unreadMetrics()));
-        ResponseMemoryLimiter jsonMemory =
-                (headers, bytes) -> services.reserveJsonMemory(authenticator.tenantOfGatewayCall(headers), bytes);
+        JsonResponseEncoder json = new JsonResponseEncoder(
+                authenticator::tenantOfGatewayCall,
+                grpc.responseLimits(),
+                apis.context().callMemory());
         HttpServices http =
-                new HttpServices(monitoring, jsonMemory, authenticator::namesUser, v2, console, this::serveLogPosition);
+                new HttpServices(monitoring, json, authenticator::namesUser, v2, console, this::serveLogPosition);
         MultiplexService multiplexer =
                 new MultiplexService(grpc, componentOptions.memory().multiplexedCalls());
         clientEndpoints.open(multiplexer.allServices(), inProcessServer, http);

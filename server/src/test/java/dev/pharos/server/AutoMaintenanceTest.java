@@ -14,11 +14,13 @@ import dev.pharos.kvstore.operations.AutoMaintenance;
 import dev.pharos.kvstore.operations.AutoMaintenance.History;
 import dev.pharos.kvstore.operations.ClusterLimits;
 import dev.pharos.kvstore.operations.ClusterLimits.MemberLimits;
+import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.QuotaEnforcer;
 import dev.pharos.kvstore.operations.WriteGate;
 import dev.pharos.kvstore.quota.TenantQuotas;
+import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.internal.Tenant;
@@ -381,7 +383,11 @@ final class AutoMaintenanceTest {
         QuotaEnforcer quota = enforcer(0, 10 << 20);
         TenantQuotas quotas = new TenantQuotas(member::applied, System::nanoTime);
         WriteGate gate = new WriteGate(member, quotas, quota, (principal, request) -> (response, failure) -> {}, null);
-        LeaseOperations leases = new LeaseOperations(member, null, gate, null);
+        LeaseOperations leases = new LeaseOperations(
+                new KvOperations(member, gate, new KvOperations.KvLimits(128, null), FairExecutor.direct()),
+                null,
+                gate,
+                null);
         LeaseGrantRequest lease = LeaseGrantRequest.newBuilder().setTTL(600).build();
         Function<String, CompletableFuture<?>> grant = user -> leases.grant(
                         new Principal(

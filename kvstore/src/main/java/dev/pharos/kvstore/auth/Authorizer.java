@@ -171,7 +171,7 @@ public final class Authorizer implements Rpc.Footprint {
     @Override
     public void readAllLeases() {
         if (!isRoot()) {
-            for (long id : leases.ids()) {
+            for (long id : leases.unsortedIds()) {
                 readLease(id);
             }
         }

@@ -1,8 +1,10 @@
 package dev.pharos.kvstore.lease;
 
 import dev.pharos.wire.value.Bytes;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,10 +30,13 @@ final class AttachedKeys extends SlotHashTable {
     private static final int MIN_KEYS_TO_REMEMBER = 64;
     private static final int MAX_REMEMBERED = 1024;
 
+    /** An application has two users while its credentials are rotated, and each is tested for reading and writing. */
+    private static final int MAX_TESTS_PER_LEASE = 8;
+
     private final LeaseTable leases;
 
-    /** For leases with many keys, the last test that all of those keys pass. */
-    private final Map<Integer, Predicate<Bytes>> passedTests = new HashMap<>();
+    /** For leases with many keys, the last tests that all of those keys pass. */
+    private final Map<Integer, Deque<Predicate<Bytes>>> passedTests = new HashMap<>();
 
     /** Random hash seed: clients choose the keys, and without it they could choose many with the same hash. */
     private final long secret = ThreadLocalRandom.current().nextLong() | 1;
@@ -113,7 +118,8 @@ final class AttachedKeys extends SlotHashTable {
     }
 
     boolean allMatch(int lease, Predicate<Bytes> test) {
-        if (test.equals(passedTests.get(lease))) {
+        Deque<Predicate<Bytes>> known = passedTests.get(lease);
+        if (known != null && known.contains(test)) {
             return true;
         }
         int count = 0;
@@ -124,12 +130,20 @@ final class AttachedKeys extends SlotHashTable {
             count++;
         }
         if (count >= MIN_KEYS_TO_REMEMBER) {
-            if (passedTests.size() == MAX_REMEMBERED) {
-                passedTests.clear();
-            }
-            passedTests.put(lease, test);
+            remember(lease, test);
         }
         return true;
+    }
+
+    private void remember(int lease, Predicate<Bytes> test) {
+        if (passedTests.size() == MAX_REMEMBERED) {
+            passedTests.clear();
+        }
+        Deque<Predicate<Bytes>> tests = passedTests.computeIfAbsent(lease, first -> new ArrayDeque<>(2));
+        tests.addFirst(test);
+        if (tests.size() > MAX_TESTS_PER_LEASE) {
+            tests.removeLast();
+        }
     }
 
     void detachAll(int lease) {
@@ -184,8 +198,9 @@ final class AttachedKeys extends SlotHashTable {
         int first = leases.firstKey(lease);
         owners[slot] = lease;
         leases.addAttachedBytes(lease, LeaseStore.bytesOfChange(key(slot).length()));
-        if (!passedTests.isEmpty()) {
-            passedTests.computeIfPresent(lease, (same, test) -> test.test(key(slot)) ? test : null);
+        Deque<Predicate<Bytes>> tests = passedTests.isEmpty() ? null : passedTests.get(lease);
+        if (tests != null) {
+            tests.removeIf(test -> !test.test(key(slot)));
         }
         previouses[slot] = NONE;
         nexts[slot] = first;

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,9 @@ final class LeaseTable extends SlotHashTable {
     /** Slots from this one on have never been used. */
     private int used;
 
+    /** Random hash seed: clients choose the IDs, and without it they could choose many with the same hash. */
+    private final long secret = ThreadLocalRandom.current().nextLong();
+
     private int firstFree = NONE;
     private int withKeys;
 
@@ -55,9 +59,10 @@ final class LeaseTable extends SlotHashTable {
         return HEAP_BYTES_PER_LEASE * size();
     }
 
-    private static int hash(long id) {
-        long mixed = id * 0x9E3779B97F4A7C15L;
-        return (int) ((mixed ^ (mixed >>> 29)) >>> 16);
+    private int hash(long id) {
+        long mixed = (id ^ secret) * 0x9E3779B97F4A7C15L;
+        mixed = (mixed ^ (mixed >>> 32)) * 0x9E3779B97F4A7C15L;
+        return (int) (mixed >>> 32);
     }
 
     int find(long id) {

@@ -5,6 +5,7 @@ import dev.pharos.kvstore.apply.ApplyCost;
 import dev.pharos.kvstore.apply.RangeResponseMapper;
 import dev.pharos.kvstore.apply.ReadOnlyTxn;
 import dev.pharos.kvstore.auth.Principal;
+import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.MvccStore.FrozenView;
 import dev.pharos.kvstore.mvcc.ReadMeter;
@@ -18,6 +19,7 @@ import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.Rpc;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.CompactionResponse;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
@@ -37,6 +39,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Puts, deletes, transactions and compactions, and the views for reads. Thread-safe. */
@@ -91,14 +94,14 @@ public final class KvOperations {
         }
     }
 
-    /** Completes when {@link #view()} has the requested consistency. */
-    public CompletableFuture<Void> awaitFreshness(Freshness freshness) {
+    /** Completes when {@link #view()} has the requested consistency; if that takes a wait, on an event loop. */
+    public CompletableFuture<Void> awaitFreshness(Freshness freshness, Tenant tenant) {
         if (freshness == Freshness.SERIALIZABLE) {
             return COMPLETED;
         }
         return member.isLearner()
                 ? CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NOT_SUPPORTED_FOR_LEARNER))
-                : member.reads().confirm();
+                : member.reads().confirm(tenant);
     }
 
     public ReadView view() {
@@ -141,13 +144,21 @@ public final class KvOperations {
         return member;
     }
 
-    /** For callers in this process. The gRPC service sends pairs without building this message. */
-    public CompletionStage<RangeResponse> range(RangeRequest request) {
+    /**
+     * For callers in this process, on any thread. The gRPC service sends pairs without building this message. The query
+     * must not return more than a few pairs.
+     */
+    public CompletionStage<RangeResponse> range(RangeRequest request, Tenant tenant) {
         RequestValidator.validateRange(request);
-        return awaitFreshness(Freshness.of(request.getSerializable())).thenApply(ready -> {
+        RangeQuery query = RangeQueryMapper.of(request);
+        Supplier<RangeResponse> read = () -> {
             ReadView view = view();
-            return RangeResponseMapper.toResponse(
-                    member.header(view.revision()), view.range(RangeQueryMapper.of(request)));
+            return RangeResponseMapper.toResponse(member.header(view.revision()), view.range(query));
+        };
+        return awaitFreshness(Freshness.of(request.getSerializable()), tenant).thenCompose(ready -> {
+            boolean isQuick = member.store().view().count(query.range()) <= MAX_KEYS_ON_EVENT_LOOP;
+            return CompletableFuture.supplyAsync(
+                    read, isQuick ? member.reads().executorOf(tenant) : workers.of(tenant));
         });
     }
 
@@ -157,8 +168,8 @@ public final class KvOperations {
     }
 
     /** Callers in this process don't report when a response has been sent, so it only counts until it is built. */
-    private MemoryReservation reservationUntilBuilt(Principal principal) {
-        MemoryReservation reservation = responseMemory.reserve(principal.tenant());
+    MemoryReservation reservationUntilBuilt(Tenant tenant) {
+        MemoryReservation reservation = responseMemory.reserve(tenant);
         reservation.responseSent();
         return reservation;
     }
@@ -188,7 +199,7 @@ public final class KvOperations {
     }
 
     public CompletionStage<DeleteRangeResponse> deleteRange(Principal principal, DeleteRangeRequest request) {
-        return deleteRange(principal, request, reservationUntilBuilt(principal));
+        return deleteRange(principal, request, reservationUntilBuilt(principal.tenant()));
     }
 
     public CompletionStage<DeleteRangeResponse> deleteRange(
@@ -223,7 +234,7 @@ public final class KvOperations {
     }
 
     public CompletionStage<TxnResponse> txn(Principal principal, TxnRequest request) {
-        return txn(principal, request, reservationUntilBuilt(principal));
+        return txn(principal, request, reservationUntilBuilt(principal.tenant()));
     }
 
     /** Runs a transaction. A read-only transaction is not authorized here. */
@@ -273,7 +284,8 @@ public final class KvOperations {
             Freshness freshness = Freshness.of(TxnValidator.isSerializable(request));
             return measure(
                     Read.TXN,
-                    () -> awaitFreshness(freshness).thenComposeAsync(ready -> read(request, reservation), reader));
+                    () -> awaitFreshness(freshness, principal.tenant())
+                            .thenComposeAsync(ready -> read(request, reservation), reader));
         }
         return withMemory(
                 reservation,
@@ -287,6 +299,25 @@ public final class KvOperations {
         Executor executor = bytes <= MAX_BYTES_ON_EVENT_LOOP ? Runnable::run : workers.of(reservation.tenant());
         Supplier<TxnResponse> reading = () -> ReadOnlyTxn.run(request, metered(view), member.header(view.revision()));
         return withMemory(reservation, bytes, () -> CompletableFuture.supplyAsync(reading, executor));
+    }
+
+    /**
+     * Builds a response whose size the client can choose: at once if it is small, and otherwise on a worker, after
+     * its memory has been reserved.
+     *
+     * @param bytes returns an estimate of the memory for the response, in constant time
+     */
+    <T extends Message> CompletionStage<T> build(
+            MemoryReservation reservation, LongSupplier bytes, Supplier<T> response) {
+        Executor executor =
+                bytes.getAsLong() <= MAX_BYTES_ON_EVENT_LOOP ? Runnable::run : workers.of(reservation.tenant());
+        return CompletableFuture.supplyAsync(
+                        () -> withMemory(
+                                reservation,
+                                bytes.getAsLong(),
+                                () -> CompletableFuture.completedFuture(response.get())),
+                        executor)
+                .thenCompose(built -> built);
     }
 
     /** Reserves the memory before proposing, because this member must hold the response when it applies the entry. */

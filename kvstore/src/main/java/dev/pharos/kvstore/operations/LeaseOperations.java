@@ -5,10 +5,11 @@ import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.lease.LeaseRenewals;
 import dev.pharos.kvstore.lease.LeaseStore;
-import dev.pharos.kvstore.lease.LeaseStore.TimeToLive;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
@@ -22,12 +23,12 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Grants, revokes, renews and lists leases. Thread-safe. */
 public final class LeaseOperations {
@@ -37,6 +38,13 @@ public final class LeaseOperations {
     /** Returned instead of a TTL for a lease that must be renewed in a separate request. */
     public static final long RENEW_SEPARATELY = -1;
 
+    /** The objects for a lease in a list, while they are sorted and until they have been sent. */
+    private static final long BYTES_PER_LISTED_LEASE = 96;
+
+    private final KvOperations kv;
+    /** Renewals take turns like one more tenant, so they never wait behind the backlog of other reads. */
+    private static final Tenant RENEWALS = new Tenant(Tenant.Kind.ADDRESS, "renewals");
+
     private final MemberContext member;
     private final LeaseStore leases;
     private final LeaseRenewals renewals;
@@ -45,9 +53,10 @@ public final class LeaseOperations {
 
     private final RenewalBatcher batcher = new RenewalBatcher(this::renewAll);
 
-    public LeaseOperations(MemberContext member, LeaseRenewals renewals, WriteGate gate, LeaderForwarder leader) {
+    public LeaseOperations(KvOperations kv, LeaseRenewals renewals, WriteGate gate, LeaderForwarder leader) {
         this.leader = leader;
-        this.member = member;
+        this.kv = kv;
+        this.member = kv.member();
         this.leases = member.applied().leases();
         this.renewals = renewals;
         this.gate = gate;
@@ -75,14 +84,14 @@ public final class LeaseOperations {
      * Renews a lease on the leader, which must confirm its leadership first. As in etcd, the header contains the
      * revision before the renewal.
      */
-    public CompletionStage<LeaseKeepAliveResponse> renew(long id) {
-        return respond(member.header(), id, renewUnbatched(id));
+    public CompletionStage<LeaseKeepAliveResponse> renew(long id, Tenant tenant) {
+        return respond(member.header(), id, renewUnbatched(id, tenant));
     }
 
     /** Like {@link #renew}, but may wait some milliseconds to be batched with other renewals, which is much cheaper. */
-    public CompletionStage<LeaseKeepAliveResponse> renewBatched(long id) {
+    public CompletionStage<LeaseKeepAliveResponse> renewBatched(long id, Tenant tenant) {
         if (member.reads().isImmediate()) {
-            return renew(id);
+            return renew(id, tenant);
         }
         ResponseHeader header = member.header();
         leases.extendForRenewal(id);
@@ -90,8 +99,9 @@ public final class LeaseOperations {
                 header,
                 id,
                 batcher.renew(id)
-                        .thenCompose(ttl ->
-                                ttl == RENEW_SEPARATELY ? renewUnbatched(id) : CompletableFuture.completedFuture(ttl)));
+                        .thenCompose(ttl -> ttl == RENEW_SEPARATELY
+                                ? renewUnbatched(id, tenant)
+                                : CompletableFuture.completedFuture(ttl)));
     }
 
     private static CompletionStage<LeaseKeepAliveResponse> respond(
@@ -103,8 +113,9 @@ public final class LeaseOperations {
                 .build());
     }
 
-    private CompletionStage<Long> renewUnbatched(long id) {
-        return leader.call(
+    private CompletionStage<Long> renewUnbatched(long id, Tenant tenant) {
+        return leader.callInTurn(
+                tenant,
                 () -> renewAsLeader(id),
                 remote -> leader.client().renew(remote, id).thenApply(LeaseKeepAliveResponse::getTTL));
     }
@@ -117,7 +128,7 @@ public final class LeaseOperations {
     /** Like {@link #renewAsLeader}, but with {@link #RENEW_SEPARATELY} for a lease that would make the others wait. */
     public CompletionStage<List<Long>> renewAllAsLeader(List<Long> ids) {
         ids.forEach(leases::extendForRenewal);
-        return member.reads().confirm().thenApply(confirmed -> {
+        return member.reads().confirm(RENEWALS).thenApply(confirmed -> {
             if (leases.leadingTerm().isEmpty()) {
                 throw new RequestRejectedException(EtcdError.NOT_PRIMARY_LESSOR);
             }
@@ -134,7 +145,10 @@ public final class LeaseOperations {
      */
     public CompletionStage<Long> renewAsLeader(long id) {
         leases.extendForRenewal(id);
-        return member.reads().confirm().thenCompose(leads -> renewals.renew(id)).thenApply(this::countRenewal);
+        return member.reads()
+                .confirm(RENEWALS)
+                .thenCompose(leads -> renewals.renew(id))
+                .thenApply(this::countRenewal);
     }
 
     private long countRenewal(long ttl) {
@@ -144,45 +158,89 @@ public final class LeaseOperations {
         return ttl;
     }
 
-    /** Returns the remaining TTL. Considers all leases that were granted or revoked before the call. */
-    public CompletionStage<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
+    /** Returns the remaining TTL, for a caller in this process. */
+    public CompletionStage<LeaseTimeToLiveResponse> timeToLive(long id) {
+        return timeToLive(
+                LeaseTimeToLiveRequest.newBuilder().setID(id).build(), kv.reservationUntilBuilt(Tenant.SERVER));
+    }
+
+    /**
+     * Returns the remaining TTL. Considers all leases that were granted or revoked before the call. The leader is only
+     * asked for the TTL, because this member has the keys too.
+     *
+     * @param reservation the memory for the keys, if they are requested
+     */
+    public CompletionStage<LeaseTimeToLiveResponse> timeToLive(
+            LeaseTimeToLiveRequest request, MemoryReservation reservation) {
         Failpoint.BEFORE_LOOKUP_WHEN_LEASE_TIME_TO_LIVE.hit();
-        return leader.call(
-                () -> timeToLiveAsLeader(request),
+        Tenant tenant = reservation.tenant();
+        CompletionStage<LeaseTimeToLiveResponse> ttl = leader.callInTurn(
+                tenant,
+                () -> ttlAsLeader(request.getID(), tenant),
                 remote -> leader.client()
-                        .timeToLive(remote, request)
+                        .timeToLive(remote, request.toBuilder().setKeys(false).build())
                         .thenApply(forwarded ->
                                 forwarded.toBuilder().setHeader(member.header()).build()));
+        return request.getKeys() ? ttl.thenCompose(found -> addKeys(found, reservation)) : ttl;
+    }
+
+    /** Serves another member. etcd's members also request the keys from their leader. */
+    public CompletionStage<LeaseTimeToLiveResponse> timeToLiveAsLeader(LeaseTimeToLiveRequest request) {
+        CompletionStage<LeaseTimeToLiveResponse> ttl = ttlAsLeader(request.getID(), Tenant.SERVER);
+        return request.getKeys()
+                ? ttl.thenCompose(found -> addKeys(found, kv.reservationUntilBuilt(Tenant.SERVER)))
+                : ttl;
     }
 
     /** Returns the remaining TTL if this member is the leader, which alone knows the deadlines; fails otherwise. */
-    public CompletionStage<LeaseTimeToLiveResponse> timeToLiveAsLeader(LeaseTimeToLiveRequest request) {
-        return member.reads().confirm().thenApply(confirmed -> {
+    private CompletionStage<LeaseTimeToLiveResponse> ttlAsLeader(long id, Tenant tenant) {
+        return member.reads().confirm(tenant).thenApply(confirmed -> {
             if (member.status().role() != RoleName.LEADER) {
                 throw new RequestRejectedException(EtcdError.NOT_LEADER);
             }
-            LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
-                    .setHeader(member.header())
-                    .setID(request.getID());
-            Optional<TimeToLive> remaining = leases.timeToLive(request.getID());
-            if (remaining.isEmpty()) {
-                return response.setTTL(NO_SUCH_LEASE).build();
-            }
-            response.setTTL(remaining.get().remainingSeconds())
-                    .setGrantedTTL(remaining.get().grantedSeconds());
-            if (request.getKeys()) {
-                leases.keysOf(request.getID()).forEach(key -> response.addKeys(key.toByteString()));
-            }
-            return response.build();
+            return leases.timeToLive(id)
+                    .map(ttl -> noSuchLease(id).toBuilder()
+                            .setTTL(ttl.remainingSeconds())
+                            .setGrantedTTL(ttl.grantedSeconds())
+                            .build())
+                    .orElseGet(() -> noSuchLease(id));
         });
     }
 
-    public LeaseLeasesResponse list() {
-        LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder().setHeader(member.header());
-        for (long id : leases.ids()) {
-            response.addLeases(LeaseStatus.newBuilder().setID(id));
+    private LeaseTimeToLiveResponse noSuchLease(long id) {
+        return LeaseTimeToLiveResponse.newBuilder()
+                .setHeader(member.header())
+                .setID(id)
+                .setTTL(NO_SUCH_LEASE)
+                .build();
+    }
+
+    private CompletionStage<LeaseTimeToLiveResponse> addKeys(
+            LeaseTimeToLiveResponse ttl, MemoryReservation reservation) {
+        if (ttl.getGrantedTTL() == 0) {
+            return CompletableFuture.completedFuture(ttl);
         }
-        return response.build();
+        long id = ttl.getID();
+        Supplier<LeaseTimeToLiveResponse> withKeys = () -> {
+            LeaseTimeToLiveResponse.Builder response = ttl.toBuilder().setHeader(member.header());
+            leases.keysOf(id).forEach(key -> response.addKeys(key.toByteString()));
+            // A lease that was revoked after the leader's response must not seem to be alive without its keys.
+            return leases.exists(id) ? response.build() : noSuchLease(id);
+        };
+        return member.reads()
+                .confirm(reservation.tenant())
+                .thenCompose(current -> kv.build(reservation, () -> leases.attachedBytes(id), withKeys));
+    }
+
+    public CompletionStage<LeaseLeasesResponse> list(MemoryReservation reservation) {
+        return kv.build(reservation, () -> BYTES_PER_LISTED_LEASE * leases.size(), () -> {
+            LeaseLeasesResponse.Builder response =
+                    LeaseLeasesResponse.newBuilder().setHeader(member.header());
+            for (long id : leases.ids()) {
+                response.addLeases(LeaseStatus.newBuilder().setID(id));
+            }
+            return response.build();
+        });
     }
 
     /**

@@ -17,7 +17,6 @@ import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.QueueMembership;
 import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.value.Bytes;
@@ -50,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The contenders of one queue form a {@link WaitGroup}. The group finds the oldest key of the queue, grants the turn
  * to each contender that has no older key before it, and sleeps until a blocking key changes or is
- * {@linkplain LockReleases released}. Each {@link Wait} sleeps only on its own key, so that it fails when that key is
- * deleted.
+ * {@linkplain LockReleases released}. A {@link Wait} of Pharos' own service also sleeps on its own key, so that it
+ * fails as soon as that key is deleted. No wait ends because of an outage.
  *
  * <p>The index is ordered by key and not by age, so finding the oldest key takes a scan of the queue. But keys enter a
  * queue only at its end. A group therefore keeps the oldest keys of a scan, about two for each of its contenders, and
@@ -95,14 +94,24 @@ public final class LockWaiters implements ChangeBatchListener {
         }
     }
 
+    /** The service through which a contender waits. */
+    public enum Service {
+        /**
+         * etcd's locks and elections. A linearizable read shows the key as the oldest. A contender whose key is deleted
+         * only fails when its turn would have come, because programs for etcd rely on that.
+         */
+        ETCD,
+        /** {@code pharospb.Turns}. Older keys may still exist if their holders have released them. */
+        TURNS
+    }
+
     /**
      * Users have separate groups, because the slow steps of a group queue behind the other work of one of its
      * contenders. The order keeps a lookup quick even if a client chooses names with equal hash codes.
      */
-    private record WaitGroupId(QueueMembership queue, Freshness freshness, String user)
-            implements Comparable<WaitGroupId> {
+    private record WaitGroupId(QueueMembership queue, Service service, String user) implements Comparable<WaitGroupId> {
         private static final Comparator<WaitGroupId> ORDER = Comparator.comparing(WaitGroupId::user)
-                .thenComparing(WaitGroupId::freshness)
+                .thenComparing(WaitGroupId::service)
                 .thenComparing(id -> id.queue().name())
                 .thenComparing(id -> id.queue().parts(), Comparators.lexicographical(Comparator.<Bytes>naturalOrder()));
 
@@ -141,15 +150,14 @@ public final class LockWaiters implements ChangeBatchListener {
     /**
      * Waits for a contender's turn; cancel the future to stop waiting. It doesn't check permissions.
      *
-     * @param freshness with {@link Freshness#LINEARIZABLE}, a current read shows the key as the oldest, as etcd's lock
-     *     service promises. Otherwise older keys may still exist if their holders have released them
      * @param workers run the steps that would block the member's own threads
      * @return the revision at which the key had its turn; fails with LOCK_SESSION_EXPIRED if the key is deleted
      */
     public CompletableFuture<Long> await(
-            KvOperations kv, Contender contender, Freshness freshness, Tenant tenant, FairExecutor workers) {
+            KvOperations kv, Contender contender, Service service, Tenant tenant, FairExecutor workers) {
         String user = tenant.kind() == Tenant.Kind.USER ? tenant.name() : "";
-        Wait wait = new Wait(kv, contender, new WaitGroupId(contender.queue(), freshness, user), workers.of(tenant));
+        Wait wait =
+                new Wait(kv, contender, new WaitGroupId(contender.queue(), service, user), tenant, workers.of(tenant));
         whenDone(wait.turn, (revision, failure) -> leave(wait));
         wait.run(wait::resume);
         return wait.turn;
@@ -179,12 +187,7 @@ public final class LockWaiters implements ChangeBatchListener {
     /** Fails all current and future waits with STOPPED. */
     public void stop() {
         isStopped = true;
-        endAll(EtcdError.STOPPED);
-    }
-
-    /** Fails all current waits. */
-    public void endAll(EtcdError why) {
-        allWaits().forEach(wait -> wait.fail(why));
+        allWaits().forEach(wait -> wait.fail(EtcdError.STOPPED));
     }
 
     private void wake(List<Set<Sleeper>> groups) {
@@ -265,12 +268,18 @@ public final class LockWaiters implements ChangeBatchListener {
         return !records.isEmpty();
     }
 
-    /** Lets a wait sleep on its own key, and adds it to its group. Returns the group if the caller must resume it. */
-    private synchronized @Nullable WaitGroup join(Wait wait, IndexEntry own) {
+    /**
+     * Adds a wait to its group. Returns the group if the caller must resume it.
+     *
+     * @param own the key on which the wait sleeps, if any
+     */
+    private synchronized @Nullable WaitGroup join(Wait wait, @Nullable IndexEntry own) {
         if (wait.turn.isDone()) {
             return null;
         }
-        sleep(wait, List.of(newestRecord(own)));
+        if (own != null) {
+            sleep(wait, List.of(newestRecord(own)));
+        }
         WaitGroup known = waitGroups.get(wait.groupId);
         WaitGroup waitGroup = known == null ? new WaitGroup(wait.groupId, wait.kv) : known;
         waitGroups.put(wait.groupId, waitGroup);
@@ -361,9 +370,13 @@ public final class LockWaiters implements ChangeBatchListener {
                 if (isStopped) {
                     fail(EtcdError.STOPPED);
                 }
-                CompletableFuture.delayedExecutor(BUSY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-                        .execute(() -> onWorker(step));
+                onWorkerLater(step);
             }
+        }
+
+        void onWorkerLater(Runnable step) {
+            CompletableFuture.delayedExecutor(BUSY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(() -> onWorker(step));
         }
 
         void fail(EtcdError error) {
@@ -376,15 +389,17 @@ public final class LockWaiters implements ChangeBatchListener {
         final KvOperations kv;
         final Contender contender;
         final WaitGroupId groupId;
+        final Tenant tenant;
         final Executor worker;
         final long number = lastNumber.incrementAndGet();
         final CompletableFuture<Long> turn = new CompletableFuture<>();
 
-        Wait(KvOperations kv, Contender contender, WaitGroupId groupId, Executor worker) {
+        Wait(KvOperations kv, Contender contender, WaitGroupId groupId, Tenant tenant, Executor worker) {
             super(groupId.bytes() + contender.key().length());
             this.kv = kv;
             this.contender = contender;
             this.groupId = groupId;
+            this.tenant = tenant;
             this.worker = worker;
         }
 
@@ -404,8 +419,9 @@ public final class LockWaiters implements ChangeBatchListener {
         }
 
         private void enter(ReadView view) {
-            IndexEntry own = findLive(view, contender.key(), createRevision());
-            if (own == null) {
+            boolean watchesOwnKey = groupId.service() == Service.TURNS;
+            IndexEntry own = watchesOwnKey ? findLive(view, contender.key(), createRevision()) : null;
+            if (watchesOwnKey && own == null) {
                 fail(EtcdError.LOCK_SESSION_EXPIRED);
                 return;
             }
@@ -415,14 +431,14 @@ public final class LockWaiters implements ChangeBatchListener {
             }
             if (isStopped) {
                 fail(EtcdError.STOPPED);
-            } else if (hasChanged(own, kv.member().store().view()) && tryWake(this)) {
+            } else if (own != null && hasChanged(own, kv.member().store().view()) && tryWake(this)) {
                 onWorker(this::resume);
             }
         }
 
         /** No older key is left, and none can appear. Only the contender's own key may have been deleted meanwhile. */
         void grant() {
-            if (groupId.freshness() == Freshness.LINEARIZABLE) {
+            if (groupId.service() == Service.ETCD) {
                 whenCurrent(this::complete);
             } else {
                 complete();
@@ -438,15 +454,18 @@ public final class LockWaiters implements ChangeBatchListener {
             }
         }
 
+        /**
+         * Repeats the read during an outage: a caller that failed now could not delete its key, and would block the
+         * lock.
+         */
         private void whenCurrent(Runnable step) {
-            whenDone(kv.awaitFreshness(Freshness.LINEARIZABLE), (fresh, failure) -> {
+            whenDone(kv.awaitFreshness(Freshness.LINEARIZABLE, tenant), (fresh, failure) -> {
                 if (failure == null) {
-                    onWorker(step);
-                } else if (KvOperations.errorOf(failure).equals(Optional.of(EtcdError.TIMEOUT))) {
-                    // This wait is in no group, so endAll has missed it. It must continue on another member, too.
-                    fail(EtcdError.TIMEOUT_WAITING_FOR_APPLY);
+                    run(step);
+                } else if (isStopped || KvOperations.errorOf(failure).equals(Optional.of(EtcdError.STOPPED))) {
+                    fail(EtcdError.STOPPED);
                 } else {
-                    fail(CompletionCause.of(failure));
+                    onWorkerLater(() -> whenCurrent(step));
                 }
             });
         }
@@ -506,7 +525,7 @@ public final class LockWaiters implements ChangeBatchListener {
         }
 
         private boolean isReleased(Bytes key, long createRevision) {
-            return id.freshness() == Freshness.SERIALIZABLE && releases.contains(key, createRevision);
+            return id.service() == Service.TURNS && releases.contains(key, createRevision);
         }
 
         private boolean isQuickToScan(ReadView view) {

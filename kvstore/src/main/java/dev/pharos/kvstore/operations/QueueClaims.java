@@ -66,7 +66,7 @@ public final class QueueClaims {
     public CompletableFuture<ClaimResponse> claim(
             KvOperations kv, Principal principal, ClaimRequest request, ScheduledExecutorService loop) {
         Call call = new Call(kv, principal, request, loop);
-        call.after(kv.awaitFreshness(Freshness.LINEARIZABLE), fresh -> call.scan());
+        call.after(kv.awaitFreshness(Freshness.LINEARIZABLE, principal.tenant()), fresh -> call.scan());
         // If the caller cancels, its items must not stay reserved for a proposal that may be lost.
         whenDone(call.response, (response, failure) -> call.releaseChosen(), loop);
         return call.response;

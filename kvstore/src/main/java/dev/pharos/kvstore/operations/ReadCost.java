@@ -34,9 +34,19 @@ public final class ReadCost {
         return query.revision() <= 0 || query.revision() == view.revision();
     }
 
-    /** Returns whether the index alone can serve the query. */
+    /**
+     * Returns whether the query takes one lookup. Reading an earlier version of a key takes a lookup for each later
+     * one.
+     */
     public static boolean isLookup(RangeQuery query, ReadView view) {
-        return query.content() == Content.COUNT_ONLY && isNewest(query, view);
+        if (isNewest(query, view)) {
+            return query.range().isSingle() || query.content() == Content.COUNT_ONLY;
+        }
+        if (!query.range().isSingle()) {
+            return false;
+        }
+        IndexEntry entry = view.entry(query.range().key());
+        return entry == null || entry.modifiedRevision() <= query.revision();
     }
 
     /** Returns the maximum number of pairs in the result, counted at the newest revision. */

@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.proposal;
 
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
+
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.raft.core.RaftStatus;
@@ -9,8 +11,12 @@ import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.node.RaftNode;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.internal.Tenant;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Confirms linearizable reads: waits until this member's state contains everything that the cluster acknowledged before
@@ -20,6 +26,9 @@ import java.util.concurrent.CompletionStage;
  * complete. The first read of each term still uses the read index, which proves that everything acknowledged before a
  * restart is applied as well. Another member can only take over after a membership change that this member has applied,
  * and then its status contains another voter.
+ *
+ * <p>The Raft loop grants thousands of reads at a time, and must not do their work. Every confirmation is therefore
+ * handed to an executor on which tenants take turns.
  */
 public final class LinearizableReads {
     private static final CompletableFuture<Void> CONFIRMED = CompletableFuture.completedFuture(null);
@@ -29,6 +38,7 @@ public final class LinearizableReads {
     private final RaftNode<AppliedResult> node;
     private final MemberSet ownVoters;
     private final ReadCallbacks callbacks;
+    private final Function<Tenant, Executor> executors;
     private volatile long confirmedTerm;
 
     /**
@@ -39,22 +49,39 @@ public final class LinearizableReads {
      */
     public record ReadCallbacks(Runnable onFailed, Runnable onSlow) {}
 
-    public LinearizableReads(RaftNode<AppliedResult> node, long memberId, ReadCallbacks callbacks) {
+    /**
+     * Creates the reads of a member.
+     *
+     * @param executors called on the thread that starts a read, which it should prefer; its executors accept every task
+     */
+    public LinearizableReads(
+            RaftNode<AppliedResult> node,
+            long memberId,
+            ReadCallbacks callbacks,
+            Function<Tenant, Executor> executors) {
+        this.executors = executors;
         this.callbacks = callbacks;
         this.node = node;
         this.ownVoters = MemberSet.of(memberId);
     }
 
-    /** Completes on any thread, possibly immediately. Fails with a {@link RequestRejectedException}. */
+    /** Confirms a read of the member itself, or one whose cost no client can choose. */
     public CompletableFuture<Void> confirm() {
+        return confirm(Tenant.SERVER);
+    }
+
+    /**
+     * Confirms a read. The future is complete already, or completes on {@linkplain #executorOf the tenant's executor}.
+     * It fails with a {@link RequestRejectedException}.
+     */
+    public CompletableFuture<Void> confirm(Tenant tenant) {
         RaftStatus status = node.status();
         if (isImmediate(status)) {
             return CONFIRMED;
         }
         CompletableFuture<Void> confirmed = new CompletableFuture<>();
         long startNanos = System.nanoTime();
-        CompletionStage<Long> readIndex = node.readIndex();
-        readIndex.whenComplete((index, failure) -> {
+        BiConsumer<@Nullable Long, @Nullable Throwable> onResult = (index, failure) -> {
             if (System.nanoTime() - startNanos > SLOW_NANOS) {
                 callbacks.onSlow().run();
             }
@@ -65,8 +92,14 @@ public final class LinearizableReads {
                 callbacks.onFailed().run();
                 confirmed.completeExceptionally(new RequestRejectedException(errorFor(CompletionCause.of(failure))));
             }
-        });
+        };
+        whenDone(node.readIndex(), onResult, executorOf(tenant));
         return confirmed;
+    }
+
+    /** Returns an executor for tasks of a tenant that take at most about a millisecond, and that never block. */
+    public Executor executorOf(Tenant tenant) {
+        return executors.apply(tenant);
     }
 
     /** Whether {@link #confirm} currently completes without contacting other members. */

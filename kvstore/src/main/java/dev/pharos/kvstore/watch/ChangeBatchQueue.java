@@ -72,6 +72,10 @@ final class ChangeBatchQueue {
         lostThrough = throughRevision;
     }
 
+    synchronized int eventCount() {
+        return events;
+    }
+
     synchronized PendingBatches drain() {
         PendingBatches pendingBatches = new PendingBatches(lostThrough, batches);
         discard(0);

@@ -2,7 +2,6 @@ package dev.pharos.kvstore.watch;
 
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -23,11 +22,10 @@ final class IntervalTree<T extends IntervalTree.RangeItem> {
         this.random = random;
     }
 
-    /** All items with the same range. */
     private static final class Node<T extends RangeItem> {
         final KeyRange range;
         final int priority;
-        List<T> items;
+        final T item;
 
         @Nullable
         Node<T> left;
@@ -41,7 +39,7 @@ final class IntervalTree<T extends IntervalTree.RangeItem> {
         Node(KeyRange range, T item, int priority) {
             this.range = range;
             this.priority = priority;
-            this.items = List.of(item);
+            this.item = item;
             this.maxEnd = end();
         }
 
@@ -71,6 +69,7 @@ final class IntervalTree<T extends IntervalTree.RangeItem> {
         return root == null;
     }
 
+    /** Adds an item, whose range must not be in the tree yet. */
     void add(T item) {
         root = add(root, item);
     }
@@ -79,12 +78,7 @@ final class IntervalTree<T extends IntervalTree.RangeItem> {
         if (node == null) {
             return new Node<>(item.range(), item, random.nextInt());
         }
-        int order = compare(item.range(), node.range);
-        if (order == 0) {
-            node.items = CompactLists.with(node.items, item);
-            return node;
-        }
-        if (order < 0) {
+        if (compare(item.range(), node.range) < 0) {
             Node<T> grown = add(node.left, item);
             node.left = grown;
             return grown.priority > node.priority ? rotateRight(node, grown) : node.withUpdatedEnd();
@@ -116,27 +110,22 @@ final class IntervalTree<T extends IntervalTree.RangeItem> {
         return node != null;
     }
 
-    void remove(T item) {
-        root = remove(root, item);
+    void remove(KeyRange range) {
+        root = remove(root, range);
     }
 
-    private @Nullable Node<T> remove(@Nullable Node<T> node, T item) {
+    private @Nullable Node<T> remove(@Nullable Node<T> node, KeyRange range) {
         if (node == null) {
             return null;
         }
-        int order = compare(item.range(), node.range);
+        int order = compare(range, node.range);
         if (order == 0) {
-            List<T> rest = CompactLists.without(node.items, item);
-            if (rest == null) {
-                return join(node.left, node.right);
-            }
-            node.items = rest;
-            return node;
+            return join(node.left, node.right);
         }
         if (order < 0) {
-            node.left = remove(node.left, item);
+            node.left = remove(node.left, range);
         } else {
-            node.right = remove(node.right, item);
+            node.right = remove(node.right, range);
         }
         return node.withUpdatedEnd();
     }
@@ -156,66 +145,41 @@ final class IntervalTree<T extends IntervalTree.RangeItem> {
         return upper.withUpdatedEnd();
     }
 
-    List<T> itemsOf(KeyRange range) {
+    @Nullable
+    T get(KeyRange range) {
         Node<T> node = root;
         while (node != null) {
             int order = compare(range, node.range);
             if (order == 0) {
-                return node.items;
+                return node.item;
             }
             node = order < 0 ? node.left : node.right;
         }
-        return List.of();
+        return null;
     }
 
-    void match(Bytes key, Consumer<? super T> visitor) {
-        match(root, key, visitor);
+    /** Calls the visitor once for each item whose range contains one of the keys. */
+    void match(List<Bytes> sortedKeys, Consumer<? super T> visitor) {
+        match(root, sortedKeys, 0, sortedKeys.size(), visitor);
     }
 
-    private void match(@Nullable Node<T> node, Bytes key, Consumer<? super T> visitor) {
-        if (node == null || !endsAfter(node.maxEnd, key)) {
+    /** Visits a subtree with those of the keys from {@code start} to {@code end} that its ranges can contain. */
+    private void match(@Nullable Node<T> node, List<Bytes> keys, int start, int end, Consumer<? super T> visitor) {
+        if (node == null || start == end) {
             return;
         }
-        match(node.left, key, visitor);
-        if (node.range.key().compareTo(key) <= 0) {
-            if (endsAfter(node.end(), key)) {
-                node.items.forEach(visitor);
-            }
-            match(node.right, key, visitor);
+        int beforeMaxEnd = node.maxEnd == null ? end : EventSpan.indexOf(keys, start, end, node.maxEnd);
+        match(node.left, keys, start, beforeMaxEnd, visitor);
+        int first = EventSpan.indexOf(keys, start, beforeMaxEnd, node.range.key());
+        if (first < beforeMaxEnd && node.range.contains(keys.get(first))) {
+            visitor.accept(node.item);
         }
-    }
-
-    private static boolean endsAfter(@Nullable Bytes end, Bytes key) {
-        return end == null || key.compareTo(end) < 0;
+        match(node.right, keys, first, beforeMaxEnd, visitor);
     }
 
     private static int compare(KeyRange one, KeyRange other) {
         int byKey = one.key().compareTo(other.key());
         return byKey != 0 ? byKey : one.rangeEnd().compareTo(other.rangeEnd());
-    }
-
-    /** Lists that need little memory for a single element, which is nearly always the case here. */
-    static final class CompactLists {
-        private CompactLists() {}
-
-        static <T> List<T> with(List<T> items, T item) {
-            if (items instanceof ArrayList<T>) {
-                items.add(item);
-                return items;
-            }
-            List<T> grown = new ArrayList<>(items);
-            grown.add(item);
-            return grown;
-        }
-
-        /** Returns the remaining items, or null if there are none. */
-        static <T> @Nullable List<T> without(List<T> items, T item) {
-            if (items.size() > 1) {
-                items.remove(item);
-                return items;
-            }
-            return items.get(0) == item ? null : items;
-        }
     }
 
     /** An item with a key range that never changes. */

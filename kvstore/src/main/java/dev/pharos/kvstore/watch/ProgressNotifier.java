@@ -2,10 +2,8 @@ package dev.pharos.kvstore.watch;
 
 import dev.pharos.kvstore.watch.WatchSpec.WatchFlag;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,7 +26,7 @@ final class ProgressNotifier {
             new TreeSet<>(Comparator.<WatchStreamState>comparingLong(stream -> stream.progressDeadline)
                     .thenComparingLong(stream -> stream.serial));
 
-    /** Streams with an unanswered progress request. */
+    /** Streams with a progress request that may be answered in this turn or in one of the next. */
     private final Set<WatchStreamState> requested = new LinkedHashSet<>();
 
     ProgressNotifier(EventFeed feed, RandomGenerator random, Duration interval) {
@@ -70,8 +68,7 @@ final class ProgressNotifier {
         for (Watcher watcher : stream.watchers.values()) {
             if (watcher.has(WatchFlag.PROGRESS)
                     && !watcher.clearHadEvents()
-                    && watcher.group == stream.main
-                    && mainIsCurrent(stream)
+                    && watcher.isSynced()
                     && watcher.minProgressRevision() <= feed.dispatched()
                     && stream.canSend()) {
                 stream.sink.send(WatchMessage.progress(feed.dispatched(), watcher.id));
@@ -79,13 +76,9 @@ final class ProgressNotifier {
         }
     }
 
-    private boolean mainIsCurrent(WatchStreamState stream) {
-        return stream.synced && stream.main.cursor <= feed.dispatched() + 1;
-    }
-
     /**
      * Requests a notification for the whole stream. The response waits until the hub has dispatched everything that
-     * readers could see at the time of the request, and until the connection is ready. Several requests may get a
+     * readers could see at the time of the request, and until the stream has received that. Several requests may get a
      * single response.
      */
     void request(WatchStreamState stream) {
@@ -93,31 +86,42 @@ final class ProgressNotifier {
         requested.add(stream);
     }
 
-    void respondToRequests() {
-        if (requested.isEmpty()) {
-            return;
+    /** Call this when the watchers of a stream have become synced, or its connection has become ready. */
+    void resume(WatchStreamState stream) {
+        // The next change may make a watcher unsynced again before the end of the turn.
+        if (stream.progressRequested > 0 && !tryRespond(stream)) {
+            requested.add(stream);
         }
-        List<WatchStreamState> completed = new ArrayList<>();
-        for (WatchStreamState stream : requested) {
-            if (stream.progressRequested <= feed.dispatched() && stream.canSend()) {
-                if (isCurrent(stream)) {
-                    stream.sink.send(WatchMessage.progress(feed.dispatched(), WatchMessage.NO_WATCH));
-                }
-                completed.add(stream);
-            }
-        }
-        completed.forEach(requested::remove);
     }
 
-    /** Returns whether all watchers are synced to a revision that all of them cover. */
-    private boolean isCurrent(WatchStreamState stream) {
-        if (stream.watchers.isEmpty() || stream.hasUnsynced() || !mainIsCurrent(stream)) {
+    void respondToRequests() {
+        if (!requested.isEmpty()) {
+            requested.removeIf(this::tryRespond);
+        }
+    }
+
+    /** Returns false if the stream must be checked again in the next turn, rather than after {@link #resume}. */
+    private boolean tryRespond(WatchStreamState stream) {
+        if (stream.progressRequested > feed.dispatched()) {
             return false;
         }
+        if (stream.progressRequested == 0 || stream.hasUnsynced() || !stream.canSend()) {
+            return true;
+        }
+        // As in etcd, a stream gets no response if it has no watchers, or one that has not started.
+        boolean hasStarted = !stream.watchers.isEmpty();
         for (Watcher watcher : stream.watchers.values()) {
             if (watcher.minProgressRevision() > feed.dispatched()) {
-                return false;
+                if (!watcher.startsInFuture()) {
+                    stream.progressRequested = watcher.minProgressRevision();
+                    return false;
+                }
+                hasStarted = false;
             }
+        }
+        stream.progressRequested = 0;
+        if (hasStarted) {
+            stream.sink.send(WatchMessage.progress(feed.dispatched(), WatchMessage.NO_WATCH));
         }
         return true;
     }

@@ -7,42 +7,54 @@ import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.watch.WatchHubOptions.ReadLimit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest events without a gap, limited by their size in bytes. Old events are evicted by whole revisions; the
- * newest batch always stays. Owned by the hub's thread.
+ * The newest events without a gap, limited by their size in bytes. They are kept in spans that all watchers share, and
+ * in a tail that is still growing. Old events are evicted by whole spans; the newest batch always stays. Owned by the
+ * hub's thread.
  */
 final class RecentEvents {
     private final long maxBytes;
+    private final ReadLimit spanLimit;
 
-    /** A ring buffer: event {@code i} is at {@code (head + i) & (slots.length - 1)}. */
-    private @Nullable SharedEvent[] slots = new SharedEvent[16];
+    /** The complete spans by their first revision. */
+    private final TreeMap<Long, EventSpan> spans = new TreeMap<>();
 
-    private int head;
-    private int count;
+    /** The events from {@link #tailFrom} through {@link #newest}. */
+    private List<Event> tail = new ArrayList<>();
+
+    private long tailFrom;
+    private long tailBytes;
+
+    /** The last part of the tail that was requested, because the next watcher probably needs it too. */
+    private @Nullable EventSpan tailSpan;
+
     private long bytes;
-
-    /** All events from this revision through {@link #newest} are present. */
-    private long from;
-
     private long newest;
 
-    RecentEvents(long maxBytes, long newest) {
+    RecentEvents(long maxBytes, ReadLimit spanLimit, long newest) {
         this.maxBytes = maxBytes;
+        // Small spans keep the eviction from emptying a small buffer.
+        this.spanLimit = new ReadLimit(spanLimit.events(), Math.min(spanLimit.bytes(), maxBytes / 4 + 1));
         reset(newest);
     }
 
     /** Removes all events. The next batch must follow this revision. */
     void reset(long newestRevision) {
-        slots = new SharedEvent[16];
-        head = 0;
-        count = 0;
+        spans.clear();
         bytes = 0;
         newest = newestRevision;
-        from = newestRevision + 1;
+        startTail();
+    }
+
+    private void startTail() {
+        tail = new ArrayList<>();
+        tailFrom = newest + 1;
+        tailBytes = 0;
+        tailSpan = null;
     }
 
     long newest() {
@@ -53,162 +65,80 @@ final class RecentEvents {
         return bytes;
     }
 
-    int count() {
-        return count;
-    }
-
     /** Returns whether all events from this revision on are present. */
     boolean hasAllSince(long revision) {
-        return revision >= from;
+        return revision >= (spans.isEmpty() ? tailFrom : spans.firstKey());
     }
 
     /** Adds a batch, which must follow the newest revision. */
     void add(ChangeBatch batch) {
-        long addedBytes = 0;
-        List<SharedEvent> shared = new ArrayList<>(batch.events().size());
-        for (Event event : batch.events()) {
-            SharedEvent sharedEvent = new SharedEvent(event);
-            shared.add(sharedEvent);
-            addedBytes += sharedEvent.memoryBytes();
+        long firstAdded = newest + 1;
+        List<Event> events = batch.events();
+        for (int start = 0, end; start < events.size(); start = end) {
+            long revision = events.get(start).revision();
+            end = EventSpan.indexOf(events, revision + 1, 0);
+            addRevision(revision, events.subList(start, end));
         }
-        while (count > 0 && bytes + addedBytes > maxBytes) {
-            evictOldestRevision();
-        }
-        shared.forEach(this::append);
-        bytes += addedBytes;
         newest = batch.revision();
+        tailSpan = null;
+        evictBefore(firstAdded);
     }
 
-    private void append(SharedEvent event) {
-        if (count == slots.length) {
-            grow();
+    private void addRevision(long revision, List<Event> events) {
+        long addedBytes = events.stream().mapToLong(EventSpan::memoryBytes).sum();
+        if (tail.size() + events.size() > spanLimit.events() || tailBytes + addedBytes > spanLimit.bytes()) {
+            completeTail();
         }
-        slots[slotOf(count)] = event;
-        count++;
+        tail.addAll(events);
+        tailBytes += addedBytes;
+        bytes += addedBytes;
+        newest = revision;
+        if (tail.size() >= spanLimit.events() || tailBytes >= spanLimit.bytes()) {
+            completeTail();
+        }
     }
 
-    private void evictOldestRevision() {
-        long revision = get(0).revision();
-        while (count > 0 && get(0).revision() == revision) {
-            bytes -= get(0).memoryBytes();
-            slots[head] = null;
-            head = slotOf(1);
-            count--;
+    private void completeTail() {
+        if (!tail.isEmpty()) {
+            spans.put(tailFrom, new EventSpan(tailFrom, newest, tail, tailBytes));
+            startTail();
         }
-        from = revision + 1;
     }
 
-    /** Returns the events from a revision on, in whole revisions, until a limit is reached. */
-    EventSpan read(long fromRevision, ReadLimit limit) {
-        List<SharedEvent> events = new ArrayList<>();
-        long size = 0;
-        for (int i = firstIndexFrom(fromRevision, 0); i < count; i++) {
-            SharedEvent event = get(i);
-            boolean full = events.size() >= limit.events() || size >= limit.bytes();
-            if (full && event.revision() != events.get(events.size() - 1).revision()) {
-                return new EventSpan(fromRevision, event.revision() - 1, SharedEvents.of(events));
-            }
-            events.add(event);
-            size += event.event().kv().encoded().length();
+    private void evictBefore(long revision) {
+        while (bytes > maxBytes
+                && !spans.isEmpty()
+                && spans.firstEntry().getValue().through() < revision) {
+            bytes -= spans.pollFirstEntry().getValue().bytes();
         }
-        return new EventSpan(fromRevision, newest, SharedEvents.of(events));
+    }
+
+    /** Returns a span that contains a revision, which must be present. */
+    EventSpan spanAt(long revision) {
+        if (revision < tailFrom) {
+            return spans.floorEntry(revision).getValue();
+        }
+        if (tailSpan == null || !tailSpan.contains(revision)) {
+            List<Event> events = tail.subList(EventSpan.indexOf(tail, revision, 0), tail.size());
+            tailSpan = new EventSpan(revision, newest, List.copyOf(events), tailBytes);
+        }
+        return tailSpan;
     }
 
     /**
-     * Finds the previous pair of an event among the recent events and sets it. Returns false if it must be read from
-     * the history, which is also the case if the same revision created the previous pair.
+     * Finds the previous pair of an event among the recent events. The result is empty if the pair must be read from
+     * the history, which is also the case if the same revision created it.
      */
-    boolean findPrevious(SharedEvent event) {
-        SubRevision subRevision = event.event().previous();
-        if (!hasAllSince(subRevision.revision()) || subRevision.revision() == event.revision()) {
-            return false;
+    Optional<EncodedKeyValue> findPrevious(Event event) {
+        SubRevision previous = event.previous();
+        long revision = previous.revision();
+        if (!hasAllSince(revision) || revision == event.revision()) {
+            return Optional.empty();
         }
-        int i = firstIndexFrom(subRevision.revision(), subRevision.sub());
-        if (i == count) {
-            return false;
-        }
-        Event before = get(i).event();
-        if (before.revision() != subRevision.revision() || before.sub() != subRevision.sub()) {
-            return false;
-        }
-        setPrevious(event, Optional.of(before.kv()));
-        return true;
-    }
-
-    /** Sets the previous pair of an event, and updates the memory size if the event is in this buffer. */
-    void setPrevious(SharedEvent event, Optional<EncodedKeyValue> previous) {
-        change(event, () -> event.setPrevious(previous));
-    }
-
-    void forgetPrevious(SharedEvent event) {
-        change(event, event::forgetPrevious);
-    }
-
-    private void change(SharedEvent event, Runnable change) {
-        long before = event.memoryBytes();
-        change.run();
-        if (contains(event)) {
-            bytes += event.memoryBytes() - before;
-        }
-    }
-
-    long eventsAfter(long revision) {
-        return (long) count - firstIndexFrom(revision + 1, 0);
-    }
-
-    private boolean contains(SharedEvent event) {
-        int i = firstIndexFrom(event.revision(), event.event().sub());
-        return i < count && get(i) == event;
-    }
-
-    /** Returns the index of the first event at or after a position. */
-    private int firstIndexFrom(long revision, int sub) {
-        int low = 0;
-        int high = count;
-        while (low < high) {
-            int mid = (low + high) >>> 1;
-            Event event = get(mid).event();
-            boolean before = event.revision() != revision ? event.revision() < revision : event.sub() < sub;
-            if (before) {
-                low = mid + 1;
-            } else {
-                high = mid;
-            }
-        }
-        return low;
-    }
-
-    private SharedEvent get(int index) {
-        return Objects.requireNonNull(slots[slotOf(index)]);
-    }
-
-    private int slotOf(int index) {
-        return (head + index) & (slots.length - 1);
-    }
-
-    private void grow() {
-        @Nullable SharedEvent[] larger = new SharedEvent[slots.length * 2];
-        for (int i = 0; i < count; i++) {
-            larger[i] = slots[slotOf(i)];
-        }
-        slots = larger;
-        head = 0;
-    }
-
-    /**
-     * All events between two revisions, both inclusive.
-     *
-     * @param events whole revisions, in order
-     */
-    record EventSpan(long from, long through, SharedEvents events) {
-        /** Returns whether a group with this cursor can continue with the span. */
-        boolean contains(long cursor) {
-            return cursor >= from && cursor <= through;
-        }
-
-        /** Returns the part of the span up to a revision. */
-        EventSpan upTo(long revision) {
-            return revision >= through ? this : new EventSpan(from, revision, events.through(revision));
-        }
+        List<Event> events = revision < tailFrom ? spanAt(revision).events() : tail;
+        int index = EventSpan.indexOf(events, revision, previous.sub());
+        return Optional.ofNullable(index < events.size() ? events.get(index) : null)
+                .filter(found -> found.revision() == revision && found.sub() == previous.sub())
+                .map(Event::kv);
     }
 }

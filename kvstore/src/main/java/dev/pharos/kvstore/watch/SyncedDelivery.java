@@ -1,19 +1,27 @@
 package dev.pharos.kvstore.watch;
 
-import dev.pharos.kvstore.watch.RecentEvents.EventSpan;
-import dev.pharos.kvstore.watch.WatchMessage.EncodedEvents;
+import dev.pharos.kvstore.watch.EventSender.Selection;
+import dev.pharos.kvstore.watch.EventSpan.Slice;
+import dev.pharos.wire.internal.Tenant;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 
 /**
- * Sends new events to synced watchers, one revision at a time. After a revision that goes to many watchers, the
- * following revisions are batched with it, because a response costs much more than an additional event. Owned by the
- * hub's thread.
+ * Sends new events to synced watchers, one revision at a time. It never waits: a watcher that cannot get its events at
+ * once becomes unsynced, and so do the further watchers of a tenant that has used up its work for this turn. Owned by
+ * the hub's thread.
  */
 final class SyncedDelivery {
-    private static final int MIN_RANGES_TO_BATCH = 256;
+    /** What each tenant gets in a turn, before any unsynced watcher is served. */
+    static final long TENANT_WORK = 256L * EventSender.RESPONSE_WORK;
+
+    /**
+     * If a revision concerns this many watchers, the rest of its span is dispatched together with it. The watchers are
+     * then visited once per span, however many revisions a tenant writes.
+     */
+    private static final int MIN_WATCHERS_TO_BATCH = 256;
 
     private final EventFeed feed;
     private final WatcherRegistry registry;
@@ -21,10 +29,6 @@ final class SyncedDelivery {
     private final UnsyncedDelivery unsynced;
 
     private final List<WatchedRange> matched = new ArrayList<>();
-    private final Set<WatchStreamState> blocked = new LinkedHashSet<>();
-
-    /** Set while previous pairs are being read. New events wait for that, because the order must be kept. */
-    private boolean isReadingPrevious;
 
     SyncedDelivery(EventFeed feed, WatcherRegistry registry, EventSender sender, UnsyncedDelivery unsynced) {
         this.feed = feed;
@@ -34,118 +38,73 @@ final class SyncedDelivery {
     }
 
     void run() {
-        while (!isReadingPrevious && feed.dispatched() < feed.recent.newest()) {
-            if (!feed.recent.hasAllSince(feed.dispatched() + 1)) {
-                unsyncAllStreams();
-                return;
-            }
-            EventSpan span = feed.recent.read(feed.dispatched() + 1, feed.limit);
-
-            List<SharedEvent> missing = registry.needsPrevious() ? missingPrevious(span) : List.of();
-            if (missing.isEmpty()) {
-                dispatch(span);
+        Map<Tenant, Long> workByTenant = new HashMap<>();
+        while (feed.dispatched() < feed.recent.newest()) {
+            long next = feed.dispatched() + 1;
+            if (feed.recent.hasAllSince(next)) {
+                dispatch(feed.recent.spanAt(next), next, workByTenant);
             } else {
-                isReadingPrevious = true;
-                feed.readPrevious(missing, ready -> {
-                    isReadingPrevious = false;
-                    dispatch(span.upTo(ready));
-                });
+                unsyncAll(next);
             }
         }
+        sender.forgetSelection();
     }
 
-    /** The hub missed some changes: all streams must read them from the history. */
-    private void unsyncAllStreams() {
-        long missed = feed.dispatched() + 1;
+    /** The hub missed some changes: all watchers must read them from the history. */
+    private void unsyncAll(long missed) {
         feed.setDispatched(feed.recent.newest());
         for (WatchStreamState stream : registry.streams) {
-            if (stream.synced && stream.mainSize() > 0) {
-                stream.markUnsynced(missed);
-                unsynced.enqueue(stream);
-                registry.updateSlowWatchers(stream);
-            }
-        }
-    }
-
-    private List<SharedEvent> missingPrevious(EventSpan span) {
-        List<SharedEvent> missing = new ArrayList<>();
-        for (SharedEvent event : span.events()) {
-            if (event.needsPrevious() && needsPrevious(event)) {
-                missing.add(event);
-            }
-        }
-        return feed.findRecentPrevious(missing);
-    }
-
-    private boolean needsPrevious(SharedEvent event) {
-        boolean[] wanted = {false};
-        registry.index.match(event.key(), range -> wanted[0] |= range.stream.withPrevious > 0);
-        return wanted[0];
-    }
-
-    private void dispatch(EventSpan span) {
-        List<SharedEvent> events = span.events();
-        int start = 0;
-        while (start < events.size()) {
-            long first = events.get(start).revision();
-            long last;
-            do {
-                last = events.get(start).revision();
-                while (start < events.size() && events.get(start).revision() == last) {
-                    collect(events.get(start++));
+            for (Watcher watcher : stream.watchers.values()) {
+                if (watcher.isSynced() && watcher.position() <= feed.dispatched()) {
+                    watcher.advanceTo(missed);
+                    unsynced.add(watcher);
                 }
-            } while (matched.size() >= MIN_RANGES_TO_BATCH && start < events.size());
-            send(first, last);
-        }
-        feed.setDispatched(span.through());
-    }
-
-    private void collect(SharedEvent event) {
-        registry.index.match(event.key(), range -> {
-            WatchStreamState stream = range.stream;
-            if (stream.synced && stream.main.cursor <= event.revision() && range.collect(event)) {
-                matched.add(range);
             }
-        });
+        }
     }
 
-    private void send(long first, long last) {
-        long compactRevision = feed.history.compactRevision();
+    private void dispatch(EventSpan span, long revision, Map<Tenant, Long> workByTenant) {
+        EventSpan part = span.between(revision, revision);
+        if (match(part) >= MIN_WATCHERS_TO_BATCH && revision < span.through()) {
+            part = span.between(revision, span.through());
+            match(part);
+        }
         for (WatchedRange range : matched) {
-            WatchStreamState stream = range.stream;
+            Slice slice = null;
             for (Watcher watcher = range.first(); watcher != null; watcher = watcher.next) {
-                if (watcher.group == stream.main) {
-                    send(watcher, last, compactRevision);
+                if (watcher.isSynced() && watcher.position() <= part.through()) {
+                    slice = slice == null ? part.sliceOf(range.range()) : slice;
+                    send(watcher, slice, workByTenant);
                 }
             }
-            range.clear();
         }
         matched.clear();
-        for (WatchStreamState stream : blocked) {
-            stream.main.advanceTo(first);
-            stream.splitUndelivered();
-            stream.markUnsynced(last + 1);
-            registry.updateSlowWatchers(stream);
-        }
-        blocked.clear();
+        feed.setDispatched(part.through());
     }
 
-    private void send(Watcher watcher, long revision, long compactRevision) {
-        EncodedEvents events = watcher.range.select(watcher, compactRevision);
-        if (events.count() == 0) {
-            return;
+    /** Finds the ranges that have events in a span, and returns the number of their watchers. */
+    private int match(EventSpan span) {
+        matched.clear();
+        registry.index.match(span.sortedKeys(), matched::add);
+        int watchers = 0;
+        for (WatchedRange range : matched) {
+            watchers += range.size();
         }
-        WatchStreamState stream = watcher.range.stream;
-        boolean lacksPrevious = watcher.range.hasOverflowed(watcher) || watcher.range.lacksPrevious(watcher);
-        if (lacksPrevious) {
-            // The other watchers continue. This watcher's previous pairs may fit into memory without theirs.
-            unsynced.enqueue(stream);
+        return watchers;
+    }
+
+    private void send(Watcher watcher, Slice slice, Map<Tenant, Long> workByTenant) {
+        WatchStreamState stream = watcher.stream;
+        watcher.advanceTo(slice.span().from());
+        long used = workByTenant.getOrDefault(stream.tenant, 0L);
+        if (used + (long) EventSender.ITEM_WORK * slice.size() <= TENANT_WORK && stream.canSend()) {
+            long before = sender.work();
+            Selection selection = sender.select(watcher, slice);
+            sender.send(watcher, selection, selection.through());
+            workByTenant.put(stream.tenant, used + sender.work() - before);
         }
-        if (!lacksPrevious && stream.undelivered.isEmpty() && stream.canSend()) {
-            sender.send(watcher, revision, events);
-        } else {
-            stream.undelivered.add(watcher);
-            blocked.add(stream);
+        if (watcher.position() <= slice.span().through()) {
+            unsynced.add(watcher);
         }
     }
 }

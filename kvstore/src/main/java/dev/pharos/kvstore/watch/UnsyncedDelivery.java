@@ -1,29 +1,46 @@
 package dev.pharos.kvstore.watch;
 
-import dev.pharos.kvstore.watch.RecentEvents.EventSpan;
-import dev.pharos.kvstore.watch.WatchMessage.EncodedEvents;
-import dev.pharos.wire.value.Bytes;
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Ints;
+import dev.pharos.kvstore.model.Event;
+import dev.pharos.kvstore.watch.AsyncHistoryReader.HistoryRead;
+import dev.pharos.kvstore.watch.EventSender.Selection;
+import dev.pharos.kvstore.watch.EventSpan.Slice;
+import dev.pharos.kvstore.watch.WatchSpec.WatchFlag;
+import dev.pharos.wire.internal.Tenant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings unsynced watchers up to date (etcd: syncWatchers). It reads a span of events at a time, alternating between
- * streams, and sends it to all groups whose position is within the span. Owned by the hub's thread.
+ * Brings unsynced watchers up to date (etcd: syncWatchers). Tenants take turns, for the hub's thread and for reads of
+ * the history. So do the streams of a tenant and the watchers of a stream, with one span at a time. Owned by the hub's
+ * thread.
+ *
+ * <p>A stream with unsynced watchers is in one of three states. It is <em>runnable</em>, or it is <em>waiting</em> for
+ * a read that its next watcher needs, or it is in no queue until its connection is ready again.
  */
 final class UnsyncedDelivery {
-    /** How many groups receive a span together. When many clients reconnect, each of their watchers is a group. */
-    private static final int MAX_GROUPS_PER_SPAN = 4096;
+    /** The work of one tenant before the next one gets its turn. The hub then also looks for new events. */
+    static final long TURN_WORK = 1024L * EventSender.RESPONSE_WORK;
 
-    /** Up to this number of watchers, their ranges are tested one by one instead of using the index. */
-    private static final int MAX_WATCHERS_WITHOUT_INDEX = 64;
+    /** How many reads of the history may be in progress: one for each lane. */
+    static final int CONCURRENT_READS = 2;
 
-    private static final int MAX_KEPT_READS = 10;
+    private static final int MAX_QUICK_EVENTS = 16;
+
+    /** How long the reads are kept for watchers whose connections are full. */
+    private static final long KEEP_READS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The watcher has missed a revision and must read the current state before watching again. */
     private static final String TOO_MANY_EVENTS =
@@ -32,284 +49,330 @@ final class UnsyncedDelivery {
     private final EventFeed feed;
     private final WatcherRegistry registry;
     private final EventSender sender;
+    private final ProgressNotifier progress;
+    private final int maxFurtherEvents;
 
-    /** Streams that are unsynced or have pending responses, and whose connections were ready when last checked. */
-    private final ArrayDeque<WatchStreamState> queue = new ArrayDeque<>();
+    private final TenantQueue runnable = new TenantQueue();
 
-    private final List<WatchedRange> matched = new ArrayList<>();
+    /** Reads of a few previous pairs, which live watchers need. They never wait for a read of a large revision. */
+    private final Lane quick = new Lane();
 
-    /** The last span read from the history, kept because other groups may need it too. */
-    private @Nullable EventSpan lastRead;
+    private final Lane slow = new Lane();
 
-    /** Set while the history is being read. */
-    private boolean isReading;
+    /** The last tick at which there was something to do. */
+    private long busyNanos;
 
-    /**
-     * Set while freshly read previous pairs are delivered. Watchers that need other pairs fall behind without blocking
-     * the rest.
-     */
-    private boolean hasJustReadPrevious;
+    private boolean wasBusy;
 
-    UnsyncedDelivery(EventFeed feed, WatcherRegistry registry, EventSender sender) {
+    /** The streams that wait for one kind of read, of which one is in progress at a time. */
+    private static final class Lane {
+        final TenantQueue waiting = new TenantQueue();
+        boolean isReading;
+    }
+
+    UnsyncedDelivery(
+            EventFeed feed,
+            WatcherRegistry registry,
+            EventSender sender,
+            ProgressNotifier progress,
+            WatchHubOptions options) {
         this.feed = feed;
         this.registry = registry;
         this.sender = sender;
+        this.progress = progress;
+        this.maxFurtherEvents = options.readLimit().events();
     }
 
-    /** Adds the stream to the queue if it isn't there. */
+    /** Makes a watcher unsynced. Its position must have been dispatched. */
+    void add(Watcher watcher) {
+        registry.markUnsynced(watcher);
+        enqueue(watcher.stream);
+    }
+
+    /** Makes the stream runnable, unless it is in a queue already. */
     void enqueue(WatchStreamState stream) {
         if (!stream.queued && !stream.closed) {
             stream.queued = true;
-            queue.addLast(stream);
+            runnable.add(stream);
         }
     }
 
-    /** Serves the streams once. Returns whether there may be more to do immediately. */
+    /** Does the work of one turn. Returns whether there is more to do immediately. */
     boolean run() {
-        for (int remaining = queue.size(); remaining > 0; remaining--) {
-            WatchStreamState stream = queue.removeFirst();
-            WatcherGroup group = groupToServe(stream);
-            if (group == null) {
-                stream.queued = false;
-                continue;
-            }
-            queue.addLast(stream);
-            if (isCompacted(group)) {
-                cancelCompacted(group);
-                return true;
-            }
-            if (serve(group)) {
-                return true;
-            }
+        wasBusy |= !runnable.isEmpty() || quick.isReading || slow.isReading;
+        for (long work = 0; work < TURN_WORK && !runnable.isEmpty(); ) {
+            work += serve(runnable.nextTenant());
         }
-        if (queue.isEmpty()) {
-            lastRead = null;
+        startRead(quick);
+        startRead(slow);
+        if (runnable.isEmpty()) {
+            sender.forgetSelection();
         }
-        return false;
+        if (!registry.hasUnsynced()) {
+            feed.forgetReads();
+        }
+        return !runnable.isEmpty();
     }
 
-    private @Nullable WatcherGroup groupToServe(WatchStreamState stream) {
-        if (stream.closed || !stream.sendResponses()) {
-            return null;
+    /** Frees the reads that no watcher has been able to use for some time. */
+    void tick(long nowNanos) {
+        if (wasBusy) {
+            wasBusy = false;
+            busyNanos = nowNanos;
+        } else if (nowNanos - busyNanos >= KEEP_READS_NANOS) {
+            feed.forgetReads();
         }
-        stream.mergeGroups(feed.dispatched());
-        return stream.nextUnsynced();
     }
 
-    private boolean isCompacted(WatcherGroup group) {
-        return group.cursor < feed.history.compactRevision() && !feed.recent.hasAllSince(group.cursor);
+    OptionalLong nextDeadline() {
+        return feed.hasReads() ? OptionalLong.of(busyNanos + KEEP_READS_NANOS) : OptionalLong.empty();
     }
 
-    /** Cancels watchers whose revision has been compacted, so that no gap stays unnoticed. */
-    private void cancelCompacted(WatcherGroup group) {
-        WatchStreamState stream = group.stream;
-        long compactRevision = feed.history.compactRevision();
-        boolean all = true;
-        for (Watcher watcher : stream.membersOf(group)) {
-            if (watcher.position() >= compactRevision) {
-                continue;
-            }
-            if (!stream.canSend()) {
-                all = false;
+    /** Serves the streams of a tenant, and returns the work. */
+    private long serve(Tenant tenant) {
+        long work = 0;
+        while (work < TURN_WORK) {
+            WatchStreamState stream = runnable.poll(tenant);
+            if (stream == null) {
                 break;
             }
-            registry.remove(watcher);
-            stream.sink.send(WatchMessage.compacted(watcher.id, compactRevision));
+            long before = sender.work();
+            serve(stream);
+            work += EventSender.ITEM_WORK + sender.work() - before;
         }
-        if (all) {
-            group.advanceTo(compactRevision);
-            stream.mergeGroups(feed.dispatched());
-        }
-        registry.updateSlowWatchers(stream);
+        return work;
     }
 
-    private boolean serve(WatcherGroup group) {
-        long cursor = group.cursor;
-        if (feed.recent.hasAllSince(cursor) && cursor <= feed.recent.newest()) {
-            return deliver(feed.recent.read(cursor, feed.limit), group);
+    /** Serves the next watcher of a stream that was taken from a queue, and puts the stream where it now belongs. */
+    private void serve(WatchStreamState stream) {
+        stream.queued = false;
+        if (stream.closed || !stream.canSend()) {
+            return;
         }
-        if (lastRead != null && lastRead.contains(cursor)) {
-            return deliver(lastRead, group);
-        }
-        if (!isReading) {
-            isReading = true;
-            feed.history.read(cursor, feed.limit, result -> onRead(cursor, result));
-        }
-        return false;
-    }
-
-    /** Sends the span to all groups that can use it, including the one that it was read for. */
-    private void onRead(long cursor, Optional<EventSpan> result) {
-        isReading = false;
-        lastRead = result.filter(span -> span.through() >= cursor).orElse(null);
-        if (lastRead != null) {
-            deliver(lastRead, null);
-            if (isLarge(lastRead)) {
-                lastRead = null;
-            }
+        Watcher watcher = stream.nextUnsynced();
+        if (watcher != null && !tryServe(watcher)) {
+            stream.queued = true;
+            laneOf(watcher, feed.spanAt(watcher.position())).waiting.add(stream);
+        } else if (stream.hasUnsynced()) {
+            enqueue(stream);
+        } else {
+            progress.resume(stream);
         }
     }
 
-    /** Returns whether the span is too large to be kept for other groups. */
-    private boolean isLarge(EventSpan span) {
-        return span.events().size() > MAX_KEPT_READS * feed.limit.events();
-    }
-
-    /** Returns whether any group has advanced. */
-    private boolean deliver(EventSpan span, @Nullable WatcherGroup first) {
-        Set<WatcherGroup> groups = groupsWithin(span, first);
-        if (groups.isEmpty()) {
+    /** Sends a watcher at most one response. Returns false if something must be read from the history first. */
+    private boolean tryServe(Watcher watcher) {
+        WatchStreamState stream = watcher.stream;
+        stream.lacksPrevious = null;
+        if (feed.isCompacted(watcher.position())) {
+            cancel(watcher, WatchMessage.compacted(watcher.id, feed.history.compactRevision()));
+            return true;
+        }
+        if (watcher.isPreviousTooLarge()) {
+            cancel(watcher, WatchMessage.failed(feed.dispatched(), watcher.id, TOO_MANY_EVENTS));
+            return true;
+        }
+        EventSpan span = feed.spanAt(watcher.position());
+        if (span == null) {
             return false;
         }
-        groups.forEach(group -> group.served = true);
-        collect(span, groups);
-        boolean ready = hasJustReadPrevious || ensurePrevious(span, groups);
-        if (ready) {
-            send(Math.max(feed.recent.newest(), span.through()));
+        Selection selection = sender.select(watcher, sender.sliceOf(span, watcher));
+        if (selection.through() >= watcher.position()) {
+            registry.markSynced(watcher);
+            sender.send(watcher, selection, Math.max(feed.dispatched(), span.through()));
+            if (watcher.position() <= feed.dispatched()) {
+                registry.markUnsynced(watcher);
+            }
+        } else if (selection.isTooLarge()) {
+            cancel(watcher, WatchMessage.failed(feed.dispatched(), watcher.id, TOO_MANY_EVENTS));
+        } else {
+            stream.lacksPrevious = selection.lacksPrevious();
+            return false;
         }
-        matched.forEach(WatchedRange::clear);
-        matched.clear();
-        groups.forEach(group -> group.served = false);
-        if (ready) {
-            advance(groups, span.through() + 1);
-        }
-        return ready;
+        return true;
     }
 
-    private Set<WatcherGroup> groupsWithin(EventSpan span, @Nullable WatcherGroup first) {
-        Set<WatcherGroup> within = new LinkedHashSet<>();
-        if (first != null) {
-            within.add(first);
+    private void cancel(Watcher watcher, WatchMessage reason) {
+        registry.remove(watcher);
+        watcher.stream.sink.send(reason);
+    }
+
+    private Lane laneOf(Watcher watcher, @Nullable EventSpan span) {
+        long revision = watcher.position();
+        boolean isQuick = span != null
+                && (span.between(revision, revision).events().size() <= MAX_QUICK_EVENTS
+                        || sender.sliceOf(span, watcher).size() <= MAX_QUICK_EVENTS);
+        return isQuick ? quick : slow;
+    }
+
+    private void startRead(Lane lane) {
+        while (!lane.isReading && !lane.waiting.isEmpty()) {
+            read(lane, lane.waiting.nextTenant());
         }
-        for (WatchStreamState stream : queue) {
-            if (within.size() >= MAX_GROUPS_PER_SPAN) {
+    }
+
+    /** Starts the read for the tenant's stream that has waited longest. */
+    private void read(Lane lane, Tenant tenant) {
+        WatchStreamState stream = Objects.requireNonNull(lane.waiting.poll(tenant));
+        Watcher watcher = stream.nextUnsynced();
+        EventSpan span = watcher == null ? null : feed.spanAt(watcher.position());
+        if (watcher == null || laneOf(watcher, span) != lane || (span != null && !watcher.has(WatchFlag.PREVIOUS))) {
+            // The watcher has been canceled, or it needs something else by now.
+            runnable.add(stream);
+            return;
+        }
+        lane.isReading = true;
+        if (span == null) {
+            feed.history.readEvents(watcher.position(), result -> onEventsRead(lane, stream, result));
+        } else {
+            readPrevious(lane, watcher, span);
+        }
+    }
+
+    /** Reads the previous pairs in the same turn. Otherwise the streams could keep evicting each other's events. */
+    private void onEventsRead(Lane lane, WatchStreamState stream, Optional<HistoryRead> result) {
+        Watcher watcher = stream.closed ? null : stream.nextUnsynced();
+        if (watcher != null
+                && watcher.has(WatchFlag.PREVIOUS)
+                && result.isPresent()
+                && result.get().span().contains(watcher.position())) {
+            share(result);
+            readPrevious(lane, watcher, result.get().span());
+        } else {
+            onRead(lane, stream, result);
+        }
+    }
+
+    private void readPrevious(Lane lane, Watcher watcher, EventSpan span) {
+        WatchStreamState stream = watcher.stream;
+        List<Event> further = furtherEvents(stream, lane.waiting.streamsOf(stream.tenant));
+        feed.history.readPrevious(span, nextEvents(watcher, span), further, result -> {
+            if (result.isEmpty()) {
+                markPreviousTooLarge(watcher);
+            }
+            onRead(lane, stream, result);
+        });
+    }
+
+    /** Returns the events that a watcher gets at its position, without decoding those of a large revision. */
+    private static List<Event> nextEvents(Watcher watcher, EventSpan span) {
+        List<Event> events = span.sliceOf(watcher.range.range()).events();
+        int[] indexes = IntStream.range(
+                        EventSpan.indexOf(events, watcher.position(), 0),
+                        EventSpan.indexOf(events, watcher.position() + 1, 0))
+                .filter(index -> watcher.wants(events.get(index)))
+                .toArray();
+        return Lists.transform(Ints.asList(indexes), events::get);
+    }
+
+    /** Returns further events whose previous pairs the tenant will need, because a read for each would be slow. */
+    private List<Event> furtherEvents(WatchStreamState first, Collection<WatchStreamState> others) {
+        List<Event> further = new ArrayList<>();
+        long limit = sender.work() + (long) EventSender.ITEM_WORK * maxFurtherEvents;
+        int visited = 0;
+        for (Watcher watcher : first.unsynced) {
+            if (++visited > maxFurtherEvents || sender.work() > limit) {
                 break;
             }
-            if (stream.closed || !stream.hasUnsynced() || !stream.canSend()) {
-                continue;
-            }
-            for (WatcherGroup group : stream.otherGroups) {
-                if (span.contains(group.cursor)) {
-                    within.add(group);
-                }
-            }
-            if (!stream.synced && span.contains(stream.main.cursor)) {
-                within.add(stream.main);
+            EventSpan span = watcher.has(WatchFlag.PREVIOUS) ? feed.spanAt(watcher.position()) : null;
+            Slice slice = span == null ? null : sender.sliceOf(span, watcher);
+            if (slice != null) {
+                List<Event> events = slice.events();
+                events.subList(EventSpan.indexOf(events, watcher.position(), 0), events.size()).stream()
+                        .limit(maxFurtherEvents)
+                        .filter(event -> watcher.wants(event) && !feed.knowsPrevious(event))
+                        .forEach(further::add);
+                visited += slice.size();
             }
         }
-        return within;
+        others.stream()
+                .limit(maxFurtherEvents)
+                .map(stream -> stream.lacksPrevious)
+                .filter(Objects::nonNull)
+                .forEach(further::add);
+        return further;
     }
 
-    private void collect(EventSpan span, Set<WatcherGroup> groups) {
-        int watchers = 0;
-        for (WatcherGroup group : groups) {
-            watchers += group.size();
-        }
-        SharedEvents events = span.events();
-        if (watchers > MAX_WATCHERS_WITHOUT_INDEX) {
-            for (int i = 0; i < events.size(); i++) {
-                int index = i;
-                registry.index.match(events.key(i), range -> {
-                    if (range.stream.hasUnsynced()) {
-                        collect(range, events, index);
-                    }
-                });
-            }
-            return;
-        }
-        Set<WatchedRange> ranges = new LinkedHashSet<>();
-        for (WatcherGroup group : groups) {
-            group.stream.membersOf(group).forEach(watcher -> ranges.add(watcher.range));
-        }
-        for (int i = 0; i < events.size(); i++) {
-            Bytes key = events.key(i);
-            for (WatchedRange range : ranges) {
-                if (range.range().contains(key)) {
-                    collect(range, events, i);
-                }
+    /** Also marks the watchers that need the same pairs, so that the history isn't read for each of them. */
+    private static void markPreviousTooLarge(Watcher watcher) {
+        for (Watcher other = watcher.range.first(); other != null; other = other.next) {
+            if (!other.isSynced() && other.position() == watcher.position() && other.selector() == watcher.selector()) {
+                other.markPreviousTooLarge();
             }
         }
     }
 
-    private void collect(WatchedRange range, SharedEvents events, int index) {
-        boolean first = events.hasRoomFor(index) ? range.collect(events.get(index)) : range.overflow();
-        if (first) {
-            matched.add(range);
+    /** Serves the stream that asked for the read at once, because later reads may evict the result. */
+    private void onRead(Lane lane, WatchStreamState requester, Optional<HistoryRead> result) {
+        lane.isReading = false;
+        share(result);
+        serve(requester);
+    }
+
+    /** Keeps the result of a read, and makes the streams runnable that can use it. */
+    private void share(Optional<HistoryRead> result) {
+        wasBusy = true;
+        result.ifPresent(feed::keep);
+        sender.forgetSelection();
+        for (Lane each : List.of(quick, slow)) {
+            each.waiting.removeIf(stream -> canContinue(stream, result)).forEach(runnable::add);
         }
     }
 
-    private boolean ensurePrevious(EventSpan span, Set<WatcherGroup> groups) {
-        if (!registry.needsPrevious()) {
+    private boolean canContinue(WatchStreamState stream, Optional<HistoryRead> result) {
+        Watcher watcher = stream.nextUnsynced();
+        if (watcher == null || watcher.isPreviousTooLarge() || feed.isCompacted(watcher.position())) {
             return true;
         }
-        List<SharedEvent> missing = new ArrayList<>();
-        // If not all pairs fit, the watchers that need the fewest are served first.
-        for (WatchedRange range : matched.stream()
-                .sorted(Comparator.comparingInt(WatchedRange::collectedCount))
-                .toList()) {
-            if (range.stream.withPrevious > 0) {
-                range.addMissingPrevious(missing);
+        Event event = stream.lacksPrevious;
+        return result.isPresent()
+                && (event == null
+                        ? result.get().span().contains(watcher.position())
+                        : result.get().hasPrevious(event));
+    }
+
+    /** A queue of streams for each tenant. */
+    private static final class TenantQueue {
+        /** In the order of the tenants' turns. No queue is empty. */
+        private final Map<Tenant, ArrayDeque<WatchStreamState>> queues = new LinkedHashMap<>();
+
+        boolean isEmpty() {
+            return queues.isEmpty();
+        }
+
+        void add(WatchStreamState stream) {
+            queues.computeIfAbsent(stream.tenant, first -> new ArrayDeque<>(2)).addLast(stream);
+        }
+
+        /** Returns the tenant whose turn it is, and puts it behind the others. The queue must not be empty. */
+        Tenant nextTenant() {
+            Tenant tenant = queues.keySet().iterator().next();
+            queues.put(tenant, Objects.requireNonNull(queues.remove(tenant)));
+            return tenant;
+        }
+
+        @Nullable
+        WatchStreamState poll(Tenant tenant) {
+            ArrayDeque<WatchStreamState> own = queues.get(tenant);
+            if (own != null && own.size() == 1) {
+                queues.remove(tenant);
             }
+            return own == null ? null : own.removeFirst();
         }
-        long oldest = groups.stream().mapToLong(group -> group.cursor).min().orElseThrow();
-        missing.removeIf(event -> event.revision() < oldest);
-        List<SharedEvent> remaining = feed.findRecentPrevious(missing);
-        if (remaining.isEmpty()) {
-            return true;
+
+        Collection<WatchStreamState> streamsOf(Tenant tenant) {
+            ArrayDeque<WatchStreamState> own = queues.get(tenant);
+            return own == null ? List.of() : own;
         }
-        if (!isReading) {
-            isReading = true;
-            feed.readPrevious(remaining, ready -> {
-                isReading = false;
-                hasJustReadPrevious = true;
-                deliver(span.upTo(ready), null);
-                hasJustReadPrevious = false;
+
+        /** Removes the streams that match, and returns them. */
+        List<WatchStreamState> removeIf(Predicate<WatchStreamState> matches) {
+            List<WatchStreamState> removed = new ArrayList<>();
+            queues.values().removeIf(own -> {
+                own.removeIf(stream -> matches.test(stream) && removed.add(stream));
+                return own.isEmpty();
             });
-        }
-        return false;
-    }
-
-    private void send(long revision) {
-        long compactRevision = feed.history.compactRevision();
-        for (WatchedRange range : matched) {
-            Watcher next;
-            for (Watcher watcher = range.first(); watcher != null; watcher = next) {
-                next = watcher.next;
-                if (watcher.group.served) {
-                    send(watcher, revision, compactRevision);
-                }
-            }
-        }
-    }
-
-    private void send(Watcher watcher, long revision, long compactRevision) {
-        boolean tooMany = watcher.range.hasOverflowed(watcher);
-        EncodedEvents events = tooMany ? EncodedEvents.NONE : watcher.range.select(watcher, compactRevision);
-        if (!tooMany && events.count() == 0) {
-            return;
-        }
-        WatchStreamState stream = watcher.range.stream;
-        if (!stream.undelivered.isEmpty() || !stream.canSend() || watcher.range.lacksPrevious(watcher)) {
-            stream.undelivered.add(watcher);
-        } else if (tooMany) {
-            registry.remove(watcher);
-            stream.sink.send(WatchMessage.failed(revision, watcher.id, TOO_MANY_EVENTS));
-        } else {
-            sender.send(watcher, revision, events);
-        }
-    }
-
-    /** All groups advance before any of them is merged: a group may only join another one at the same position. */
-    private void advance(Set<WatcherGroup> groups, long cursor) {
-        for (WatcherGroup group : groups) {
-            if (!group.stream.undelivered.isEmpty()) {
-                group.stream.splitUndelivered();
-            }
-        }
-        groups.forEach(group -> group.advanceTo(cursor));
-        for (WatcherGroup group : groups) {
-            group.stream.mergeGroups(feed.dispatched());
-            registry.updateSlowWatchers(group.stream);
+            return removed;
         }
     }
 }

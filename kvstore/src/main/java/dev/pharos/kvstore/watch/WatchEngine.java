@@ -18,31 +18,32 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
  * The watch engine of a member. Requests only record what is needed; {@link #turn} does the resulting work. Owned by
  * the hub's thread.
  *
- * <p>Every watcher has a position: it has received all its events below that revision. Watchers at the same position
- * form a group with one cursor, so that advancing it moves all of them. Each stream has a main group, which is nearly
- * always synced. A watcher is in another group if it started in the past, or if the connection was full in the middle
- * of a revision.
+ * <p>Every watcher has a position: it has received all its events below that revision. A <em>synced</em> watcher gets
+ * new events from {@link SyncedDelivery} as they arrive. If that is not possible at once, the watcher only keeps its
+ * position, and {@link UnsyncedDelivery} serves it later, from the recent events or the history.
  *
  * <pre>
- *             starts now, or at a future revision
- *   created ----------------------------------------> main group, synced <----+
- *      |                                                   |                  | caught up
- *      | starts in the past              connection full,  v                  |
- *      +-----------------> other group   missed changes  main group, unsynced-+
- *                             |    ^                       |      |
- *                             |    +---- undelivered ------+      |
- *         reaches the main    |          in one revision          v
- *         group: joins it     +-----------------------> canceled: compacted
+ *            starts now, or at a future revision
+ *   created -------------------------------------> synced <-------------+
+ *      |                                             |                  |
+ *      |                      connection is full,    |                  | caught up
+ *      |                      tenant's turn is over, |                  |
+ *      |                      or disk must be read   v                  |
+ *      +-----------------------------------------> unsynced ------------+
+ *            starts in the past                      |
+ *                                                    v
+ *                                                  canceled: compacted, or a revision is too large
  * </pre>
  *
- * <p>Nothing is queued for a full connection: the missing events are read again later, from the recent events or the
- * history.
+ * <p><b>Memory</b> does not grow with watchers times events: nothing is queued for a watcher, and only one response is
+ * encoded at a time. <b>Time</b> is divided among tenants: a turn gives each tenant a little work for its synced
+ * watchers, and then a fixed amount of work to the unsynced watchers of the next tenants. Beyond that, a turn visits a
+ * watcher at most once for each span of new events, and a tenant's quota limits its watchers.
  */
 final class WatchEngine {
     private static final String TOO_MANY_ON_STREAM = "etcdserver: too many watchers on the stream";
@@ -51,7 +52,13 @@ final class WatchEngine {
     private final OwnerThread owner = new OwnerThread("the watch engine");
     private final EventFeed feed;
     private final WatcherRegistry registry;
-    private final EventSender sender;
+
+    /**
+     * Each kind of delivery has its own sender, so that a small change does not replace the encoding of a large one.
+     */
+    private final EventSender syncedSender;
+
+    private final EventSender unsyncedSender;
     private final UnsyncedDelivery unsyncedDelivery;
     private final SyncedDelivery syncedDelivery;
     private final WatchLimits limits;
@@ -59,24 +66,25 @@ final class WatchEngine {
     private final WatchMetricsListener metrics;
     private long sentEvents;
 
-    private Gauges lastGauges = new Gauges(0, 0, 0, 0);
+    private Gauges lastGauges = new Gauges(0, 0, 0);
 
     WatchEngine(
             AsyncHistoryReader history, WatchHubOptions options, RandomGenerator random, WatchMetricsListener metrics) {
         this.feed = new EventFeed(
-                new RecentEvents(options.recentBytes(), history.revision()), history, options.readLimit());
+                new RecentEvents(options.recentBytes(), options.readLimit(), history.revision()), history);
         this.registry = new WatcherRegistry(random);
-        this.sender = new EventSender(options.fragmentBytes());
-        this.unsyncedDelivery = new UnsyncedDelivery(feed, registry, sender);
-        this.syncedDelivery = new SyncedDelivery(feed, registry, sender, unsyncedDelivery);
-        this.limits = options.limits();
         this.progress = new ProgressNotifier(feed, random, options.progressInterval());
+        this.syncedSender = new EventSender(feed, options);
+        this.unsyncedSender = new EventSender(feed, options);
+        this.unsyncedDelivery = new UnsyncedDelivery(feed, registry, unsyncedSender, progress, options);
+        this.syncedDelivery = new SyncedDelivery(feed, registry, syncedSender, unsyncedDelivery);
+        this.limits = options.limits();
         this.metrics = metrics;
     }
 
     WatchStreamState open(WatchSink sink, WatchStreamOptions options, long nowNanos) {
         owner.check();
-        WatchStreamState stream = registry.open(sink, options, feed.dispatched() + 1);
+        WatchStreamState stream = registry.open(sink, options);
         progress.add(stream, nowNanos);
         return stream;
     }
@@ -99,8 +107,7 @@ final class WatchEngine {
             stream.respond(WatchMessage.created(current, id), WatchMessage.compacted(id, compactRevision));
             return;
         }
-        WatchedRange range = registry.admit(stream, spec.range());
-        if (range == null) {
+        if (!registry.tryCharge(stream, spec.range())) {
             reject(
                     stream,
                     "etcdserver: too many watchers for the share of "
@@ -108,11 +115,7 @@ final class WatchEngine {
             return;
         }
         long id = idOf(stream, spec);
-        stream.mergeGroups(feed.dispatched());
-        Watcher watcher = new Watcher(id, range, stream.main, spec.flags());
-        registry.register(watcher);
-        assignGroup(watcher, startRevision, current);
-        registry.updateSlowWatchers(stream);
+        start(registry.register(stream, id, spec), startRevision, current);
         stream.respond(WatchMessage.created(current, id));
     }
 
@@ -120,20 +123,15 @@ final class WatchEngine {
         return spec.watchId() == 0 ? stream.nextWatchId() : spec.watchId();
     }
 
-    private void assignGroup(Watcher watcher, long startRevision, long current) {
-        WatchStreamState stream = watcher.range.stream;
+    private void start(Watcher watcher, long startRevision, long current) {
         if (startRevision == 0) {
             watcher.startAt(current + 1);
         } else if (startRevision > current) {
             watcher.startInFuture(startRevision);
         } else {
             watcher.startAt(startRevision);
-            if (startRevision < stream.mainPosition(feed.dispatched())) {
-                WatcherGroup group = new WatcherGroup(stream, startRevision);
-                group.members.add(watcher);
-                watcher.group = group;
-                stream.otherGroups.add(group);
-                unsyncedDelivery.enqueue(stream);
+            if (startRevision <= feed.dispatched()) {
+                unsyncedDelivery.add(watcher);
             }
         }
     }
@@ -179,8 +177,6 @@ final class WatchEngine {
             return;
         }
         registry.remove(watcher);
-        stream.mergeGroups(feed.dispatched());
-        registry.updateSlowWatchers(stream);
         stream.respond(WatchMessage.canceled(feed.current(), id));
     }
 
@@ -209,11 +205,9 @@ final class WatchEngine {
         owner.check();
         // Events at the compact revision have lost their previous values, so a watcher also needs the revision before.
         return registry.streams.stream()
-                .filter(WatchStreamState::hasUnsynced)
-                .flatMap(stream -> Stream.concat(
-                        stream.otherGroups.stream(), stream.synced ? Stream.empty() : Stream.of(stream.main)))
-                .filter(group -> group.size() > 0 && group.cursor >= first)
-                .mapToLong(group -> Math.max(first, group.cursor - 1))
+                .flatMap(stream -> stream.unsynced.stream())
+                .filter(watcher -> watcher.position() >= first)
+                .mapToLong(watcher -> Math.max(first, watcher.position() - 1))
                 .min()
                 .orElse(0);
     }
@@ -231,6 +225,7 @@ final class WatchEngine {
     /** The connection is ready again. */
     void ready(WatchStreamState stream) {
         owner.check();
+        stream.sendResponses();
         unsyncedDelivery.enqueue(stream);
     }
 
@@ -254,11 +249,10 @@ final class WatchEngine {
         List.copyOf(registry.streams).forEach(stream -> end(stream, why));
     }
 
-    /** Ends the streams that require a leader. */
-    void leaderLost() {
+    void endStreamsThatRequireLeader(EtcdError why) {
         for (WatchStreamState stream : List.copyOf(registry.streams)) {
             if (stream.options.leaderRequirement() == LeaderRequirement.NEEDED) {
-                end(stream, EtcdError.NO_LEADER);
+                end(stream, why);
             }
         }
     }
@@ -291,15 +285,20 @@ final class WatchEngine {
     void tick(long nowNanos) {
         owner.check();
         progress.tick(nowNanos);
+        unsyncedDelivery.tick(nowNanos);
     }
 
     /** Returns when {@link #tick} must be called next. */
     OptionalLong nextDeadline() {
-        return progress.nextDeadline();
+        OptionalLong forReads = unsyncedDelivery.nextDeadline();
+        OptionalLong forProgress = progress.nextDeadline();
+        return forReads.isPresent() && forReads.getAsLong() - forProgress.orElse(forReads.getAsLong()) <= 0
+                ? forReads
+                : forProgress;
     }
 
     /**
-     * Sends new events to synced watchers and a span to some unsynced ones. Returns whether there may be more to do
+     * Sends new events to synced watchers, and serves some unsynced ones. Returns whether there may be more to do
      * immediately.
      */
     boolean turn() {
@@ -312,12 +311,12 @@ final class WatchEngine {
     }
 
     private void report() {
-        long sent = sender.drainSentCount();
+        long sent = syncedSender.sentEvents() + unsyncedSender.sentEvents() - sentEvents;
         if (sent > 0) {
             sentEvents += sent;
             metrics.eventsSent(sent);
         }
-        Gauges now = gauges();
+        Gauges now = registry.gauges();
         if (!now.equals(lastGauges)) {
             lastGauges = now;
             metrics.gauges(now);
@@ -327,10 +326,5 @@ final class WatchEngine {
     /** Returns how many events all turns have sent. */
     long sentEvents() {
         return sentEvents;
-    }
-
-    /** Returns the current values of the gauges. */
-    Gauges gauges() {
-        return registry.gauges(feed.recent.eventsAfter(feed.dispatched()));
     }
 }

@@ -76,10 +76,10 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
         this.context = context;
         this.reconnectDeadline = context.nanoClock().getAsLong() + (history.revision() > 1 ? RECONNECT_NANOS : 0);
         this.batchQueue = new ChangeBatchQueue(MAX_QUEUED_EVENTS, Math.max(options.recentBytes(), MIN_QUEUED_BYTES));
-        this.historyReader = Executors.newSingleThreadExecutor(job -> new Thread(job, "watch-history"));
+        this.historyReader = Executors.newFixedThreadPool(
+                UnsyncedDelivery.CONCURRENT_READS, job -> new Thread(job, "watch-history"));
 
-        AsyncHistoryReader reader =
-                new AsyncHistoryReader(history, this::runHistoryRead, this::postToHub, options.revisionBytes());
+        AsyncHistoryReader reader = new AsyncHistoryReader(history, this::runHistoryRead, this::postToHub, options);
         this.engine = new WatchEngine(reader, options, context.random(), context.metrics());
         this.thread = new Thread(this::runLoop, "watch-hub");
     }
@@ -128,10 +128,10 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
         tasks.wake();
     }
 
-    /** Ends the streams that require a leader. Call it when the member has been without a leader for too long. */
-    public void leaderLost() {
+    /** Call it when the member has been without a leader for too long, or cannot keep up with its leader. */
+    public void endStreamsThatRequireLeader(EtcdError why) {
         reconnectDeadline = context.nanoClock().getAsLong() + RECONNECT_NANOS;
-        post(WatchEngine::leaderLost);
+        post(target -> target.endStreamsThatRequireLeader(why));
     }
 
     /** Completes with whether a range with this key is watched, or its watcher may be reconnecting. */
@@ -152,6 +152,11 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
     /** Completes with the number of watches that count against a quota. */
     public CompletableFuture<Integer> countWatches(Quota.Subject subject) {
         return query(target -> target.watchersOf(subject));
+    }
+
+    /** Returns the number of events that have been published, but that the hub's thread has not taken yet. */
+    public int pendingEvents() {
+        return batchQueue.eventCount();
     }
 
     private <T> CompletableFuture<T> query(Function<WatchEngine, T> function) {
@@ -365,11 +370,10 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
         default void gauges(Gauges now) {}
 
         /**
-         * The current number of streams, watchers and events.
+         * The current number of streams and watchers.
          *
          * @param slowWatchers watchers that haven't received all their events yet
-         * @param pendingEvents events that the hub has received but not dispatched
          */
-        record Gauges(int streams, int watchers, int slowWatchers, long pendingEvents) {}
+        record Gauges(int streams, int watchers, int slowWatchers) {}
     }
 }

@@ -12,7 +12,7 @@ import java.util.function.Function;
  * The options and limits of the watch hub.
  *
  * @param recentBytes the memory for recent events, which serve watchers that are slightly behind
- * @param revisionBytes the memory for the events of one revision that are read from the history
+ * @param revisionBytes the limit for the events that a watcher gets of one revision, and also for their previous pairs
  * @param fragmentBytes responses above this size are split for watchers that allow it
  * @param readLimit how many events are read at a time for unsynced watchers
  * @param progressInterval the interval of progress notifications; extended by a random part of up to a tenth
@@ -33,7 +33,7 @@ public record WatchHubOptions(
 
     private static final WatchHubOptions DEFAULT = new WatchHubOptions(
             64L * MIB,
-            256L * MIB,
+            128L * MIB,
             1536 * KIB + 512 * KIB,
             new ReadLimit(1000, MIB),
             Duration.ofMinutes(10),
@@ -53,7 +53,7 @@ public record WatchHubOptions(
         }
     }
 
-    /** The size of a span of events. Revisions are never split, so a large one may exceed it. */
+    /** The size of a span of events, and of a response. Revisions are never split, so a large one may exceed it. */
     record ReadLimit(int events, long bytes) {
         ReadLimit {
             if (events <= 0 || bytes <= 0) {

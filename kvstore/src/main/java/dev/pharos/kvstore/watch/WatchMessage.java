@@ -2,10 +2,15 @@ package dev.pharos.kvstore.watch;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
+import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.kvstore.model.Event;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A response on a watch stream, which encodes itself as a {@code WatchResponse}. The encoded events are shared between
@@ -101,8 +106,8 @@ public record WatchMessage(
             out.writeString(CANCEL_REASON, cancelReason);
         }
         ResponseOrigin.writeUnsigned(out, FRAGMENT, isFragment() ? 1 : 0);
-        for (ByteString element : events.elements()) {
-            out.writeRawBytes(element);
+        for (ByteString part : events.parts()) {
+            out.writeRawBytes(part);
         }
     }
 
@@ -130,25 +135,93 @@ public record WatchMessage(
     }
 
     /**
-     * Encoded events of a {@code WatchResponse}, each with tag and length. All watchers share the same bytes.
+     * The field {@code events} of a {@code WatchResponse}, encoded with its tags. Watchers can share the bytes.
      *
-     * @param elements one element of the field {@code events} each
+     * @param parts whole events; each part can be sent as a fragment
      * @param size the total size in bytes
      */
-    public record EncodedEvents(List<ByteString> elements, int size) {
+    public record EncodedEvents(List<ByteString> parts, int size) {
         static final EncodedEvents NONE = new EncodedEvents(List.of(), 0);
 
+        private static final int EVENTS = 11;
+        private static final int TYPE = 1;
+        private static final int KV = 2;
+        private static final int PREVIOUS = 3;
+
         /** Creates events from this list without a copy; the caller must not change the list afterwards. */
-        static EncodedEvents of(List<ByteString> elements) {
+        static EncodedEvents of(List<ByteString> parts) {
             int size = 0;
-            for (ByteString element : elements) {
-                size = Math.addExact(size, element.size());
+            for (ByteString part : parts) {
+                size = Math.addExact(size, part.size());
             }
-            return new EncodedEvents(elements, size);
+            return new EncodedEvents(parts, size);
         }
 
-        int count() {
-            return elements.size();
+        /** Returns the number of bytes that an event adds to a response. */
+        static int sizeOf(Event event, @Nullable EncodedKeyValue previous) {
+            return (int) EncodedKeyValue.sizeInResponse(bodySize(event, previous));
+        }
+
+        private static int bodySize(Event event, @Nullable EncodedKeyValue previous) {
+            return ResponseOrigin.unsignedSize(TYPE, typeOf(event)) + fieldSize(event.kv()) + fieldSize(previous);
+        }
+
+        private static int typeOf(Event event) {
+            return event.kind() == Event.Kind.PUT ? 0 : 1;
+        }
+
+        private static int fieldSize(@Nullable EncodedKeyValue pair) {
+            return pair == null
+                    ? 0
+                    : (int) EncodedKeyValue.sizeInResponse(pair.encoded().length());
+        }
+
+        /** Encodes events whose total size is known. Each part is as large as allowed, and has at least one event. */
+        static final class Builder {
+            private final List<ByteString> parts = new ArrayList<>(1);
+            private final int maxPartBytes;
+            private int remainingBytes;
+            private byte[] part = {};
+            private int partBytes;
+
+            Builder(int totalBytes, int maxPartBytes) {
+                this.remainingBytes = totalBytes;
+                this.maxPartBytes = maxPartBytes;
+            }
+
+            void add(Event event, @Nullable EncodedKeyValue previous) {
+                int size = sizeOf(event, previous);
+                if (size > part.length - partBytes) {
+                    completePart();
+                    part = new byte[Math.max(size, Math.min(remainingBytes, maxPartBytes))];
+                }
+                CodedOutputStream out = CodedOutputStream.newInstance(part, partBytes, size);
+                try {
+                    out.writeTag(EVENTS, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+                    out.writeUInt32NoTag(bodySize(event, previous));
+                    ResponseOrigin.writeUnsigned(out, TYPE, typeOf(event));
+                    out.writeBytes(KV, event.kv().encoded().toByteString());
+                    if (previous != null) {
+                        out.writeBytes(PREVIOUS, previous.encoded().toByteString());
+                    }
+                } catch (IOException impossible) {
+                    throw new UncheckedIOException(impossible);
+                }
+                partBytes += size;
+                remainingBytes -= size;
+            }
+
+            private void completePart() {
+                if (partBytes > 0) {
+                    parts.add(UnsafeByteOperations.unsafeWrap(part, 0, partBytes));
+                    partBytes = 0;
+                }
+            }
+
+            EncodedEvents build() {
+                completePart();
+                return of(parts);
+            }
         }
     }
 

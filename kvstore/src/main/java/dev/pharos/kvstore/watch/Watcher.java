@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.watch;
 
+import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.watch.WatchSpec.WatchFlag;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -12,14 +13,20 @@ final class Watcher {
     /** Set if the watcher got an event since the last check for progress notifications. */
     private static final int HAD_EVENTS = 1 << 9;
 
+    private static final int UNSYNCED = 1 << 10;
+
+    /** Set if the previous pairs of the watcher's next revision do not fit into memory. */
+    private static final int PREVIOUS_TOO_LARGE = 1 << 11;
+
     private static final int SELECTOR_FLAGS =
             bit(WatchFlag.NO_PUT) | bit(WatchFlag.NO_DELETE) | bit(WatchFlag.PREVIOUS);
 
     final long id;
+    final WatchStreamState stream;
     final WatchedRange range;
 
-    /** Never null while the watcher is registered. */
-    WatcherGroup group;
+    /** While the watcher is unsynced, the round of its stream in which it is served next. */
+    long round;
 
     /** The neighbours in the list of {@link #range}. */
     @Nullable
@@ -28,15 +35,14 @@ final class Watcher {
     @Nullable
     Watcher next;
 
-    /** The watcher needs no events below this revision; the group's cursor may be higher. */
     private long nextRevision;
 
     private int flags;
 
-    Watcher(long id, WatchedRange range, WatcherGroup group, Set<WatchFlag> requested) {
+    Watcher(long id, WatchStreamState stream, WatchedRange range, Set<WatchFlag> requested) {
         this.id = id;
         this.range = range;
-        this.group = group;
+        this.stream = stream;
         for (WatchFlag flag : requested) {
             flags |= bit(flag);
         }
@@ -51,18 +57,35 @@ final class Watcher {
         flags |= FUTURE;
     }
 
+    /**
+     * Returns the revision below which the watcher needs no events. A synced watcher also needs none that the hub has
+     * dispatched, but its position only changes when it gets some.
+     */
     long position() {
-        return Math.max(nextRevision, group.cursor);
+        return nextRevision;
     }
 
-    /** Moves the watcher to another group without losing or repeating events. */
-    void moveTo(WatcherGroup other) {
-        long position = position();
-        if (position > nextRevision) {
+    void advanceTo(long revision) {
+        if (revision > nextRevision) {
+            nextRevision = revision;
             flags &= ~FUTURE;
         }
-        nextRevision = position;
-        group = other;
+    }
+
+    boolean isSynced() {
+        return (flags & UNSYNCED) == 0;
+    }
+
+    void setSynced(boolean isSynced) {
+        flags = isSynced ? flags & ~UNSYNCED : flags | UNSYNCED;
+    }
+
+    void markPreviousTooLarge() {
+        flags |= PREVIOUS_TOO_LARGE;
+    }
+
+    boolean isPreviousTooLarge() {
+        return (flags & PREVIOUS_TOO_LARGE) != 0;
     }
 
     private static int bit(WatchFlag flag) {
@@ -84,13 +107,17 @@ final class Watcher {
         return flags & SELECTOR_FLAGS;
     }
 
-    boolean wants(SharedEvent event) {
-        return !has(event.isPut() ? WatchFlag.NO_PUT : WatchFlag.NO_DELETE);
+    boolean wants(Event event) {
+        return !has(event.kind() == Event.Kind.PUT ? WatchFlag.NO_PUT : WatchFlag.NO_DELETE);
     }
 
     /** Returns the lowest revision for which it may get a progress notification. */
     long minProgressRevision() {
-        return (flags & FUTURE) != 0 ? nextRevision : nextRevision - 1;
+        return startsInFuture() ? nextRevision : nextRevision - 1;
+    }
+
+    boolean startsInFuture() {
+        return (flags & FUTURE) != 0;
     }
 
     void markHadEvents() {

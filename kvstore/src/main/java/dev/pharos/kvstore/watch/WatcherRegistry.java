@@ -3,7 +3,6 @@ package dev.pharos.kvstore.watch;
 import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.model.PrefixMap;
-import dev.pharos.kvstore.watch.IntervalTree.CompactLists;
 import dev.pharos.kvstore.watch.IntervalTree.RangeItem;
 import dev.pharos.kvstore.watch.WatchHub.OpenWatches;
 import dev.pharos.kvstore.watch.WatchHub.WatchMetricsListener;
@@ -25,10 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** All streams and watched ranges, and their numbers for limits and metrics. Owned by the hub's thread. */
 final class WatcherRegistry {
-    private static final int WATCHER_BYTES = 112;
-
-    /** The objects of a range, which the watchers of one stream share, without its keys. */
-    private static final int RANGE_BYTES = 176;
+    /** The objects of an unsynced watcher and of its range, without the keys. */
+    private static final int WATCHER_BYTES = 288;
 
     final RangeIndex<WatchedRange> index;
     final Set<WatchStreamState> streams = new LinkedHashSet<>();
@@ -39,15 +36,14 @@ final class WatcherRegistry {
 
     private long serials;
     private int watchers;
-    private int slow;
-    private int withPrevious;
+    private int unsynced;
 
     WatcherRegistry(RandomGenerator random) {
         index = new RangeIndex<>(random);
     }
 
-    WatchStreamState open(WatchSink sink, WatchStreamOptions options, long cursor) {
-        WatchStreamState stream = new WatchStreamState(sink, options, serials++, cursor);
+    WatchStreamState open(WatchSink sink, WatchStreamOptions options) {
+        WatchStreamState stream = new WatchStreamState(sink, options, serials++);
         streams.add(stream);
         return stream;
     }
@@ -56,88 +52,84 @@ final class WatcherRegistry {
         for (Watcher watcher : stream.watchers.values()) {
             unregister(watcher);
         }
-        slow -= stream.countedSlow;
+        unsynced -= stream.unsynced.size();
         stream.clear();
         streams.remove(stream);
     }
 
-    /** Charges the stream for a new watcher, and returns its range; null if there is no room for it. */
-    @Nullable
-    WatchedRange admit(WatchStreamState stream, KeyRange range) {
-        for (WatchedRange watchedRange : index.itemsOf(range)) {
-            if (watchedRange.stream == stream) {
-                return stream.options.memory().tryCharge(WATCHER_BYTES) ? watchedRange : null;
-            }
-        }
-        if (!stream.options.memory().tryCharge(WATCHER_BYTES + bytes(range))) {
-            return null;
-        }
-        WatchedRange created = new WatchedRange(stream, range);
-        index.add(created);
-        return created;
+    /** Charges the stream for a new watcher. Returns false if there is no room for it. */
+    boolean tryCharge(WatchStreamState stream, KeyRange range) {
+        return stream.options.memory().tryCharge(bytes(range));
     }
 
+    /** Each watcher pays for its range, because it may outlive the other watchers of that range. */
     private static long bytes(KeyRange range) {
         // The garbage collector wastes up to a third of the space around large arrays.
-        return RANGE_BYTES + 3L * (range.key().length() + range.rangeEnd().length()) / 2;
+        return WATCHER_BYTES + 3L * (range.key().length() + range.rangeEnd().length()) / 2;
     }
 
-    /** Registers a watcher in the main group. Its range must be from {@link #admit}. */
-    void register(Watcher watcher) {
-        WatchStreamState stream = watcher.range.stream;
+    /** Registers a synced watcher, which must have been {@linkplain #tryCharge charged}. */
+    Watcher register(WatchStreamState stream, long id, WatchSpec spec) {
         if (stream.watchers.isEmpty()) {
             stream.tenant = stream.options.memory().tenant();
         }
-        stream.watchers.put(watcher.id, watcher);
-        watcher.range.add(watcher);
-        watchers++;
+        WatchedRange range = index.get(spec.range());
+        if (range == null) {
+            range = new WatchedRange(spec.range());
+            index.add(range);
+        }
+        Watcher watcher = new Watcher(id, stream, range, spec.flags());
+        stream.watchers.put(id, watcher);
+        range.add(watcher);
         count(watcher, 1);
+        return watcher;
+    }
+
+    boolean hasUnsynced() {
+        return unsynced > 0;
+    }
+
+    void markUnsynced(Watcher watcher) {
+        watcher.setSynced(false);
+        watcher.stream.addUnsynced(watcher);
+        unsynced++;
+    }
+
+    void markSynced(Watcher watcher) {
+        watcher.setSynced(true);
+        watcher.stream.removeUnsynced(watcher);
+        unsynced--;
     }
 
     void remove(Watcher watcher) {
-        WatchStreamState stream = watcher.range.stream;
-        stream.watchers.remove(watcher.id);
-        watcher.group.members.remove(watcher);
+        if (!watcher.isSynced()) {
+            markSynced(watcher);
+        }
+        watcher.stream.watchers.remove(watcher.id);
         unregister(watcher);
     }
 
     private void unregister(Watcher watcher) {
         watcher.range.remove(watcher);
-        long freed = WATCHER_BYTES;
-        if (watcher.range.first() == null) {
-            index.remove(watcher.range);
-            freed += bytes(watcher.range.range());
+        if (watcher.range.size() == 0) {
+            index.remove(watcher.range.range());
         }
-        watcher.range.stream.options.memory().release(freed);
-        watchers--;
+        watcher.stream.options.memory().release(bytes(watcher.range.range()));
         count(watcher, -1);
     }
 
     private void count(Watcher watcher, int change) {
-        WatchStreamState stream = watcher.range.stream;
+        WatchStreamState stream = watcher.stream;
+        watchers += change;
         // Quotas leave out the watches with which the server waits for locks.
         if (!stream.options.address().isEmpty()) {
             watchersByTenant.merge(
                     payerOf(stream.tenant), change, (count, more) -> count + more == 0 ? null : count + more);
             watchersByPrefix.forEachPrefixOf(watcher.range.range().key(), count -> count.addAndGet(change));
         }
-        if (watcher.has(WatchFlag.PREVIOUS)) {
-            stream.withPrevious += change;
-            withPrevious += change;
-        }
         if (watcher.has(WatchFlag.PROGRESS)) {
             stream.withProgress += change;
         }
-    }
-
-    /**
-     * Updates the number of slow watchers. Call it whenever watchers of the stream were added, removed, synced or
-     * unsynced.
-     */
-    void updateSlowWatchers(WatchStreamState stream) {
-        int current = stream.slowWatchers();
-        slow += current - stream.countedSlow;
-        stream.countedSlow = current;
     }
 
     /** The users of an application share its quota. */
@@ -178,62 +170,65 @@ final class WatcherRegistry {
         return all;
     }
 
-    boolean needsPrevious() {
-        return withPrevious > 0;
-    }
-
     int watchers() {
         return watchers;
     }
 
-    WatchMetricsListener.Gauges gauges(long pendingEvents) {
-        return new WatchMetricsListener.Gauges(streams.size(), watchers, slow, pendingEvents);
+    WatchMetricsListener.Gauges gauges() {
+        return new WatchMetricsListener.Gauges(streams.size(), watchers, unsynced);
     }
 
     /**
-     * Finds all items whose range contains a key: single keys with a hash table, other ranges with an interval tree.
-     * The cost depends on the number of matches, not on the size of the index. Not thread-safe.
+     * Finds the items whose range contains one of several keys: single keys with a hash table, other ranges with an
+     * interval tree. The cost depends on the number of keys and of matching items, but not on their product or on the
+     * size of the index. Each range has at most one item. Not thread-safe.
      *
      * <p>Clients choose the keys, so hash collisions can be intentional. {@code HashMap} handles them, because the keys
      * are comparable.
      */
     static final class RangeIndex<T extends RangeItem> {
-        private final Map<Bytes, List<T>> singles = new HashMap<>();
+        private final Map<Bytes, T> singles = new HashMap<>();
         private final IntervalTree<T> ranges;
 
         RangeIndex(RandomGenerator random) {
             ranges = new IntervalTree<>(random);
         }
 
+        /** Adds an item, whose range must not be in the index yet. */
         void add(T item) {
             if (item.range().isSingle()) {
-                singles.merge(item.range().key(), List.of(item), (items, added) -> CompactLists.with(items, item));
+                singles.put(item.range().key(), item);
             } else {
                 ranges.add(item);
             }
         }
 
-        /** Removes an item, if it is present. */
-        void remove(T item) {
-            if (item.range().isSingle()) {
-                singles.computeIfPresent(item.range().key(), (key, items) -> CompactLists.without(items, item));
+        /** Removes the item of a range, if there is one. */
+        void remove(KeyRange range) {
+            if (range.isSingle()) {
+                singles.remove(range.key());
             } else {
-                ranges.remove(item);
+                ranges.remove(range);
             }
         }
 
-        /** Returns the items with exactly this range. The list is valid until the next change. */
-        List<T> itemsOf(KeyRange range) {
-            return range.isSingle() ? singles.getOrDefault(range.key(), List.of()) : ranges.itemsOf(range);
+        /** Returns the item with exactly this range. */
+        @Nullable
+        T get(KeyRange range) {
+            return range.isSingle() ? singles.get(range.key()) : ranges.get(range);
         }
 
-        /** Calls the visitor for each item whose range contains the key. The visitor must not change the index. */
-        void match(Bytes key, Consumer<? super T> visitor) {
-            List<T> items = singles.get(key);
-            if (items != null) {
-                items.forEach(visitor);
+        /** Calls the visitor once for each item whose range contains a key. The visitor must not change the index. */
+        void match(List<Bytes> sortedKeys, Consumer<? super T> visitor) {
+            T last = null;
+            for (int i = 0; i < sortedKeys.size() && !singles.isEmpty(); i++) {
+                T item = singles.get(sortedKeys.get(i));
+                if (item != null && item != last) {
+                    visitor.accept(item);
+                    last = item;
+                }
             }
-            ranges.match(key, visitor);
+            ranges.match(sortedKeys, visitor);
         }
 
         /** Whether an item that isn't a single key contains this key. */

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.wire.error.EtcdError;
 import java.nio.file.Path;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +26,7 @@ class LinearizableReadsTest {
     @BeforeEach
     void start() {
         member = new SingleMemberCluster(home);
-        reads = new LinearizableReads(member.node, SingleMemberCluster.ID, NO_CALLBACKS);
+        reads = new LinearizableReads(member.node, SingleMemberCluster.ID, NO_CALLBACKS, tenant -> Runnable::run);
     }
 
     @AfterEach
@@ -50,7 +53,8 @@ class LinearizableReadsTest {
 
     @Test
     void only_the_sole_voter_skips_the_read_index() throws Exception {
-        LinearizableReads other = new LinearizableReads(member.node, SingleMemberCluster.ID + 1, NO_CALLBACKS);
+        LinearizableReads other =
+                new LinearizableReads(member.node, SingleMemberCluster.ID + 1, NO_CALLBACKS, tenant -> Runnable::run);
         member.lead();
 
         for (int i = 0; i < 20; i++) {
@@ -63,5 +67,18 @@ class LinearizableReadsTest {
         member.node.close();
 
         assertThat(ProposerTest.error(reads.confirm())).isEqualTo(EtcdError.STOPPED);
+    }
+
+    @Test
+    void the_work_of_a_read_is_left_to_the_executor_of_its_tenant() throws Exception {
+        BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+        LinearizableReads handedOver =
+                new LinearizableReads(member.node, SingleMemberCluster.ID + 1, NO_CALLBACKS, tenant -> tasks::add);
+        member.lead();
+
+        CompletableFuture<Thread> worker = handedOver.confirm().thenApply(confirmed -> Thread.currentThread());
+        tasks.take().run();
+
+        assertThat(worker).isCompletedWithValue(Thread.currentThread());
     }
 }

@@ -18,6 +18,9 @@ import java.util.Optional;
 
 /** An in-memory store that records its own history and can be compacted. Guarded by its own lock. */
 public final class MemoryHistory implements EventHistory {
+    /** How many previous pairs have been read. */
+    int lookups;
+
     private final List<Event> events = new ArrayList<>();
     private final Map<Bytes, Event> latest = new HashMap<>();
     private long revision = 1;
@@ -124,6 +127,7 @@ public final class MemoryHistory implements EventHistory {
 
     @Override
     public synchronized Optional<EncodedKeyValue> previous(Event event) {
+        lookups++;
         // A compaction keeps the previous pair only for events after the compact revision.
         if (!event.previous().isPresent() || event.revision() <= compactRevision) {
             return Optional.empty();

@@ -9,6 +9,7 @@ import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RangeIndexTest {
@@ -39,9 +40,9 @@ class RangeIndexTest {
         return item;
     }
 
-    private List<Item> matching(String key) {
+    private List<Item> matching(String... keys) {
         List<Item> found = new ArrayList<>();
-        index.match(Bytes.fromUtf8(key), found::add);
+        index.match(Stream.of(keys).map(Bytes::fromUtf8).sorted().toList(), found::add);
         return found;
     }
 
@@ -54,18 +55,13 @@ class RangeIndexTest {
     }
 
     @Test
-    void many_items_may_have_the_same_range() {
+    void an_item_is_found_by_its_range_and_matches_once_for_several_keys() {
         for (KeyRange range : List.of(KeyRange.single(Bytes.fromUtf8("a")), KeyRange.prefix(Bytes.fromUtf8("a")))) {
-            Item one = added(range);
-            Item two = added(range);
-            Item three = added(range);
-            assertThat(index.itemsOf(range)).containsExactly(one, two, three);
-            index.remove(two);
-            index.remove(two);
-            assertThat(index.itemsOf(range)).containsExactly(one, three);
-            index.remove(one);
-            index.remove(three);
-            assertThat(index.itemsOf(range)).isEmpty();
+            Item item = added(range);
+            assertThat(index.get(range)).isSameAs(item);
+            assertThat(matching("a", "a", "ab", "b")).containsExactly(item);
+            index.remove(range);
+            assertThat(index.get(range)).isNull();
             assertThat(index.isEmpty()).isTrue();
         }
     }
@@ -81,8 +77,8 @@ class RangeIndexTest {
     @Test
     void removing_a_missing_item_has_no_effect() {
         Item item = added(KeyRange.prefix(Bytes.fromUtf8("a")));
-        index.remove(new Item(KeyRange.prefix(Bytes.fromUtf8("b"))));
-        index.remove(new Item(KeyRange.single(Bytes.fromUtf8("a"))));
+        index.remove(KeyRange.prefix(Bytes.fromUtf8("b")));
+        index.remove(KeyRange.single(Bytes.fromUtf8("a")));
         assertThat(matching("a")).containsExactly(item);
     }
 
@@ -92,22 +88,28 @@ class RangeIndexTest {
             SplittableRandom random = new SplittableRandom(seed);
             List<Item> items = new ArrayList<>();
             for (int step = 0; step < 120; step++) {
-                if (items.isEmpty() || random.nextInt(3) > 0) {
-                    items.add(added(range(random)));
-                } else {
-                    index.remove(items.remove(random.nextInt(items.size())));
+                KeyRange range = range(random);
+                if (index.get(range) == null) {
+                    items.add(added(range));
                 }
-                String key = key(random);
-                assertThat(matching(key))
+                if (!items.isEmpty() && random.nextInt(3) == 0) {
+                    index.remove(items.remove(random.nextInt(items.size())).range());
+                }
+                String[] keys = Stream.generate(() -> key(random))
+                        .limit(1 + random.nextInt(6))
+                        .toArray(String[]::new);
+                assertThat(matching(keys))
                         .as("seed %d", seed)
                         .containsExactlyInAnyOrderElementsOf(items.stream()
-                                .filter(item -> item.range().contains(Bytes.fromUtf8(key)))
+                                .filter(item ->
+                                        Stream.of(keys).map(Bytes::fromUtf8).anyMatch(item.range()::contains))
                                 .toList());
+                String key = keys[0];
                 assertThat(index.hasRangeWith(Bytes.fromUtf8(key)))
                         .isEqualTo(matching(key).stream()
                                 .anyMatch(item -> !item.range().isSingle()));
             }
-            items.forEach(index::remove);
+            items.forEach(item -> index.remove(item.range()));
             assertThat(index.isEmpty()).isTrue();
         }
     }

@@ -22,7 +22,7 @@ final class WatchEngineHarness {
     final ArrayDeque<Runnable> atHome = new ArrayDeque<>();
     long now;
     long eventsSent;
-    WatchMetricsListener.Gauges gauges = new WatchMetricsListener.Gauges(0, 0, 0, 0);
+    WatchMetricsListener.Gauges gauges = new WatchMetricsListener.Gauges(0, 0, 0);
 
     WatchEngineHarness() {
         this(WatchHubOptions.defaults());
@@ -33,13 +33,8 @@ final class WatchEngineHarness {
     }
 
     WatchEngineHarness(WatchHubOptions options, ChangeBatchQueue batchQueue, long seed) {
-        this(options, batchQueue, seed, Long.MAX_VALUE);
-    }
-
-    /** @param maxAtOnce the maximum memory of the events from one read */
-    WatchEngineHarness(WatchHubOptions options, ChangeBatchQueue batchQueue, long seed, long maxAtOnce) {
         this.batchQueue = batchQueue;
-        AsyncHistoryReader reader = new AsyncHistoryReader(history, atWorker::add, atHome::add, maxAtOnce);
+        AsyncHistoryReader reader = new AsyncHistoryReader(history, atWorker::add, atHome::add, options);
         this.engine = new WatchEngine(reader, options, new SplittableRandom(seed), new WatchMetricsListener() {
             @Override
             public void eventsSent(long more) {

@@ -4,6 +4,7 @@ import static dev.pharos.kvstore.watch.WatchEngineHarness.key;
 import static dev.pharos.kvstore.watch.WatchEngineHarness.prefix;
 import static dev.pharos.kvstore.watch.WatchEngineHarness.since;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.pharos.kvstore.watch.MemoryHistory.Change;
 import dev.pharos.kvstore.watch.WatchEngineHarness.Client;
@@ -174,7 +175,9 @@ class WatchEventRulesTest {
         bench.txn(Change.put("a1", "1"), Change.put("b", "1"), Change.put("a2", "1"));
 
         List<WatchResponse> got = client.sink.take();
-        assertThat(got).extracting(WatchResponse::getEventsCount).containsExactly(2, 1);
+        assertThat(got)
+                .extracting(WatchResponse::getWatchId, WatchResponse::getEventsCount)
+                .containsExactlyInAnyOrder(tuple(0L, 2), tuple(1L, 1));
     }
 
     @Test

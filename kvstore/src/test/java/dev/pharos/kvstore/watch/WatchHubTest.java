@@ -126,7 +126,7 @@ class WatchHubTest {
             WatchStreamHandle one =
                     hub.openStream(needs, new WatchStreamOptions(LeaderRequirement.NEEDED, FairBudget.unlimited()));
             WatchStreamHandle other = hub.openStream(needsNot, WatchStreamOptions.defaults());
-            hub.leaderLost();
+            hub.endStreamsThatRequireLeader(EtcdError.NO_LEADER);
             Await.until(() -> needs.end().isPresent());
             assertThat(needs.end()).contains(EtcdError.NO_LEADER);
             assertThat(needsNot.end()).isEmpty();

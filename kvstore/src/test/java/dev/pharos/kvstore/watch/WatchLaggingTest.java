@@ -296,7 +296,7 @@ class WatchLaggingTest {
     @Test
     void a_watcher_is_canceled_if_the_events_of_a_revision_exceed_the_memory() {
         ChangeBatchQueue losesAll = new ChangeBatchQueue(1, 1);
-        WatchEngineHarness bench = new WatchEngineHarness(NOTHING_RECENT, losesAll, 1, 50_000);
+        WatchEngineHarness bench = new WatchEngineHarness(NOTHING_RECENT.withRevisionBytes(10_000), losesAll, 1);
         Client everything = bench.client();
         everything.create(prefix(""));
         Client some = bench.client();
@@ -327,8 +327,8 @@ class WatchLaggingTest {
 
     @Test
     void previous_pairs_are_read_in_parts_and_a_revision_with_too_many_cancels_only_their_watchers() {
-        WatchEngineHarness bench =
-                new WatchEngineHarness(NOTHING_RECENT, new ChangeBatchQueue(1000, 1 << 20), 1, 150_000);
+        WatchEngineHarness bench = new WatchEngineHarness(
+                NOTHING_RECENT.withRevisionBytes(50_000), new ChangeBatchQueue(1000, 1 << 20), 1);
         List<String> keys =
                 IntStream.range(10, 50).mapToObj(key -> "key-" + key).toList();
         keys.forEach(key -> bench.put(key, "v".repeat(10_000)));

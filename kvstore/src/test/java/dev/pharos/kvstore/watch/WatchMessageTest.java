@@ -59,7 +59,7 @@ class WatchMessageTest {
                 .setCompactRevision(message.compactRevision())
                 .setCancelReason(message.cancelReason())
                 .setFragment(message.isFragment());
-        for (int i = 0; i < message.events().count(); i++) {
+        for (int i = 0; i < message.events().parts().size(); i++) {
             response.addEvents(EVENT);
         }
         return response.build();

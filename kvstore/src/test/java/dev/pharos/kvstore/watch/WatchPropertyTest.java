@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class WatchPropertyTest {
     private static final int SEEDS = Campaigns.length(300, 3_000);
     private static final int STEPS = 400;
+    private static final int CROWD = 700;
     private static final String[] KEYS = {"a", "a/1", "a/2", "a/3", "b", "b/1", "c"};
 
     static LongStream seeds() {
@@ -69,6 +70,10 @@ class WatchPropertyTest {
         }
 
         void run() {
+            // A crowd exceeds the turn of its tenant, and makes the hub dispatch several revisions together.
+            for (int i = 0; i < (seed % 25 == 0 ? CROWD : 0); i++) {
+                create(clients.get(random.nextInt(clients.size())));
+            }
             for (int i = 0; i < STEPS; i++) {
                 step();
             }
@@ -87,6 +92,9 @@ class WatchPropertyTest {
             } else if (dice < 50) {
                 bench.turn();
             } else if (dice < 58) {
+                if (bench.atWorker.size() > 1 && random.nextBoolean()) {
+                    bench.atWorker.addFirst(bench.atWorker.removeLast());
+                }
                 WatchEngineHarness.runOne(bench.atWorker);
             } else if (dice < 66) {
                 WatchEngineHarness.runOne(bench.atHome);
@@ -180,7 +188,6 @@ class WatchPropertyTest {
                 }
             }
             assertThat(bench.gauges.slowWatchers()).as("seed %d", seed).isZero();
-            assertThat(bench.gauges.pendingEvents()).as("seed %d", seed).isZero();
         }
     }
 

@@ -1,7 +1,9 @@
 package dev.pharos.server.network;
 
+import dev.pharos.runtime.budget.FairLoopExecutor;
 import dev.pharos.server.config.ServerOptions.ServiceOptions.SocketOptions;
 import dev.pharos.wire.internal.EventLoopShutdown;
+import dev.pharos.wire.internal.Tenant;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -28,8 +30,12 @@ import java.net.SocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 
@@ -50,9 +56,12 @@ public final class EventLoops implements AutoCloseable {
     private final ThreadLocal<Optional<IterationTasks>> iterationTasks =
             ThreadLocal.withInitial(this::tasksOfThisThread);
 
+    private final Map<EventExecutor, FairLoopExecutor> fairExecutors = new HashMap<>();
+
     private EventLoops(int threads, String name) {
         this.group = new MultiThreadIoEventLoopGroup(
                 threads, threads(name), nativeLoops ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        group.forEach(loop -> fairExecutors.put(loop, new FairLoopExecutor(loop)));
     }
 
     /**
@@ -86,6 +95,17 @@ public final class EventLoops implements AutoCloseable {
         Optional<IterationTasks> tasks = iterationTasks.get();
         tasks.ifPresent(current -> current.add(task));
         return tasks.isPresent();
+    }
+
+    /** Returns whether the calling thread is one of these loops. */
+    public boolean isCurrent() {
+        return iterationTasks.get().isPresent();
+    }
+
+    /** Returns an executor for short tasks of a tenant: on the calling loop, or else on any of these loops. */
+    public Executor executorOf(Tenant tenant) {
+        EventExecutor loop = iterationTasks.get().map(current -> current.loop).orElseGet(group::next);
+        return Objects.requireNonNull(fairExecutors.get(loop)).of(tenant);
     }
 
     /** Waits until each loop has run the tasks that it has now, but at most a few seconds. Not for these loops. */

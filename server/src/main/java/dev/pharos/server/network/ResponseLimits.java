@@ -2,6 +2,7 @@ package dev.pharos.server.network;
 
 import dev.pharos.runtime.budget.FairExecutor;
 import dev.pharos.wire.internal.FairBudget;
+import io.grpc.Detachable;
 import java.time.Duration;
 
 /**
@@ -19,5 +20,11 @@ public record ResponseLimits(
 
     public ResponseLimits(FairExecutor worker, FairBudget responseMemory, FairBudget rejectionMemory) {
         this(worker, responseMemory, rejectionMemory, TIMEOUT);
+    }
+
+    /** The stream of a response that a receiver in this process can take over, to read it later on any thread. */
+    public interface DetachableResponse extends Detachable {
+        /** Returns an estimate of the heap that the response keeps until it has been read. */
+        long heapBytes();
     }
 }

@@ -4,7 +4,7 @@ import com.google.common.primitives.Ints;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.server.api.console.WebConsole;
 import dev.pharos.server.api.gateway.JsonGateway;
-import dev.pharos.server.api.gateway.ResponseMemoryLimiter;
+import dev.pharos.server.api.gateway.JsonResponseEncoder;
 import dev.pharos.server.api.http.HttpAccessPolicy;
 import dev.pharos.server.api.http.HttpRouter;
 import dev.pharos.server.api.http.HttpRouter.Monitoring;
@@ -78,7 +78,7 @@ public final class ClientEndpoints {
      */
     public record HttpServices(
             Monitoring monitoring,
-            ResponseMemoryLimiter jsonMemory,
+            JsonResponseEncoder jsonEncoder,
             Predicate<SSLSession> namesUser,
             RequestHandler v2,
             WebConsole console,
@@ -158,7 +158,7 @@ public final class ClientEndpoints {
                         inProcessServer.channel(),
                         componentOptions.maxMessageBytes(),
                         options.service().limits().maxTxnOps(),
-                        services.jsonMemory()))
+                        services.jsonEncoder()))
                 : Optional.empty();
         HttpRouter withoutV2 =
                 HttpRouter.forClients(monitoring, gateway, access).withPage(LogPosition.PATH, services.logPosition());

@@ -29,7 +29,6 @@ import dev.pharos.kvstore.operations.PeerReachability;
 import dev.pharos.kvstore.operations.QueueClaims;
 import dev.pharos.kvstore.operations.QuotaEnforcer;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget;
-import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
 import dev.pharos.kvstore.operations.WriteGate;
 import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.kvstore.watch.WatchHub;
@@ -92,9 +91,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates and holds all gRPC services of a member, and the handlers for requests from peers. */
 public final class GrpcServiceSet implements AutoCloseable {
-    /** Memory per byte of a message that is sent as JSON. */
-    private static final long JSON_MEMORY_FACTOR = 3;
-
     private final KvOperations kv;
     private final ClusterOperations cluster;
     private final SnapshotStreamer snapshots;
@@ -134,8 +130,8 @@ public final class GrpcServiceSet implements AutoCloseable {
         MaintenanceOperations maintenance = createMaintenance(member, store, context);
         LeaderForwarder leaderForwarder =
                 new LeaderForwarder(member, new HttpLeaderClient(context.peers()), componentOptions.requestTimeout());
-        this.leases = new LeaseOperations(member, renewals, gate, leaderForwarder);
-        this.leaseService = new LeaseService(leases);
+        this.leases = new LeaseOperations(kv, renewals, gate, leaderForwarder);
+        this.leaseService = new LeaseService(leases, kv.responseMemory());
         this.hub = waiting.hub();
         this.historyUses = new HistoryUseCollector(member, hub, quota, context.peers());
         this.turns = waiting.turns();
@@ -256,24 +252,6 @@ public final class GrpcServiceSet implements AutoCloseable {
     /** Handles the requests of other members, except Raft's. */
     public RequestHandler peerApi() {
         return peerApi;
-    }
-
-    /**
-     * Reserves memory for a response of the JSON gateway, which holds it both as a message and as text; Base64 takes a
-     * third more.
-     *
-     * @param bytes the size of the message
-     * @return releases the memory
-     */
-    public Runnable reserveJsonMemory(Tenant tenant, long bytes) {
-        MemoryReservation reservation = kv.responseMemory().reserve(tenant);
-        try {
-            reservation.acquire(JSON_MEMORY_FACTOR * bytes);
-        } catch (RequestRejectedException exhausted) {
-            throw exhausted.error().toException();
-        }
-        reservation.responseBuilt();
-        return reservation::responseSent;
     }
 
     public Backend backend() {

@@ -10,7 +10,6 @@ import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.KvOperations;
-import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.kvstore.operations.LockWaiters;
 import dev.pharos.kvstore.watch.WatchHub;
@@ -103,7 +102,7 @@ final class InProcessKvClient implements LocalKvClient {
 
     @Override
     public CompletionStage<RangeResponse> range(RangeRequest request) {
-        return runAsync(() -> kv.range(request)).thenApply(response -> {
+        return runAsync(() -> kv.range(request, memory.tenant())).thenApply(response -> {
             Rpc.RANGE.visit(request, authorizer());
             return response;
         });
@@ -130,8 +129,8 @@ final class InProcessKvClient implements LocalKvClient {
     }
 
     @Override
-    public CompletableFuture<ResponseHeader> awaitTurn(LockWaiters.Contender contender, Freshness freshness) {
-        CompletableFuture<Long> turn = lockWaiters.await(kv, contender, freshness, memory.tenant(), workers);
+    public CompletableFuture<ResponseHeader> awaitTurn(LockWaiters.Contender contender, LockWaiters.Service service) {
+        CompletableFuture<Long> turn = lockWaiters.await(kv, contender, service, memory.tenant(), workers);
         CompletableFuture<ResponseHeader> authorized = turn.thenApply(revision -> {
             authorizer().require(Access.READ, contender.range());
             return kv.member().header(revision);
@@ -186,7 +185,7 @@ final class InProcessKvClient implements LocalKvClient {
             }
             if (message.isCanceled()) {
                 end(message.compactRevision(), message.cancelReason());
-            } else if (!message.events().elements().isEmpty() && !canceled.get()) {
+            } else if (!message.events().parts().isEmpty() && !canceled.get()) {
                 watcher.onEvents(response(message).getEventsList());
             }
         }

@@ -2,15 +2,12 @@ package dev.pharos.server.several;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.server.api.grpc.AvailabilityInterceptor;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.WatchRecorder;
 import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
-import dev.pharos.wire.proto.mvccpb.Event;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
@@ -89,21 +86,7 @@ class CatchUpTest {
         away.resume();
         away.process().awaitOutput(INSTALLED);
         Await.answer("the member has caught up", () -> away.get("leased"));
-        List<Event> seen = new ArrayList<>();
-        while (seen.size() <= end - begin && watch.hasNext()) {
-            seen.addAll(watch.next().getEventsList());
-        }
-        if (seen.size() <= end - begin) {
-            // On a slow machine, the installation takes so long that the member sends its clients away in the meantime.
-            assertThat(watch.end().getDescription()).isEqualTo(AvailabilityInterceptor.STALLED.message());
-            watch = WatchRecorder.open(away.connection());
-            watch.create(WatchCreateRequest.newBuilder()
-                    .setKey(ClusterProcessMember.ALL)
-                    .setRangeEnd(ClusterProcessMember.ALL)
-                    .setStartRevision(begin + seen.size()));
-            seen.addAll(watch.events((int) (end - begin + 1 - seen.size())));
-        }
-        assertThat(seen)
+        assertThat(watch.events((int) (end - begin + 1)))
                 .extracting(event -> event.getKv().getModRevision())
                 .isEqualTo(LongStream.rangeClosed(begin, end).boxed().toList());
         watch.close();

@@ -21,7 +21,7 @@ import dev.pharos.wire.value.Bytes;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +29,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +63,7 @@ final class ConsumerAckWriter {
     private final int maxOperations;
 
     @GuardedBy("this")
-    private final Map<ByteString, ConsumerGroup> groups = new HashMap<>();
+    private final Map<ByteString, ConsumerGroup> groups = newPrefixMap();
 
     /** Groups to write as soon as possible. */
     @GuardedBy("this")
@@ -69,7 +71,7 @@ final class ConsumerAckWriter {
 
     /** Why the keys of some prefixes cannot be written, until {@link #takeRejections} is called. */
     @GuardedBy("this")
-    private final Map<ByteString, Status> rejections = new HashMap<>();
+    private final Map<ByteString, Status> rejections = newPrefixMap();
 
     /**
      * Groups whose counts or names have changed since the last tick. They wait for one whole tick, because the
@@ -104,6 +106,11 @@ final class ConsumerAckWriter {
         this.kv = kv;
         this.leases = leases;
         this.maxOperations = maxOperations;
+    }
+
+    /** Clients choose the prefixes, and could choose thousands with the same hash code. */
+    static <T> Map<ByteString, T> newPrefixMap() {
+        return new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     }
 
     /** Replaces the position of a consumer. Call {@link #write} after the last one. */
@@ -147,7 +154,8 @@ final class ConsumerAckWriter {
 
     /** Returns the prefixes whose keys a quota or a read-only copy has rejected since the last call. */
     synchronized Map<ByteString, Status> takeRejections() {
-        Map<ByteString, Status> taken = Map.copyOf(rejections);
+        Map<ByteString, Status> taken = newPrefixMap();
+        taken.putAll(rejections);
         rejections.clear();
         return taken;
     }
@@ -156,7 +164,7 @@ final class ConsumerAckWriter {
     synchronized void tick() {
         isPaused = false;
         if (++ticks % TICKS_PER_CHECK == 0 && !isWriting) {
-            Set<Bytes> present = Set.copyOf(kv.member().applied().leases().unsortedKeysOf(lease));
+            Set<Bytes> present = new HashSet<>(kv.member().applied().leases().unsortedKeysOf(lease));
             for (ConsumerGroup group : List.copyOf(groups.values())) {
                 if (!present.contains(Bytes.fromByteString(keyOf(group)))) {
                     onDeleted(group);
@@ -170,7 +178,7 @@ final class ConsumerAckWriter {
         write();
         long renewed = lease;
         if (renewed != NO_LEASE && ticks % TICKS_PER_RENEWAL == 0) {
-            detach(leases.renew(renewed)
+            detach(leases.renew(renewed, principal.tenant())
                     .thenAccept(response -> {
                         if (response.getTTL() <= 0) {
                             onLeaseLost(renewed);
@@ -303,19 +311,23 @@ final class ConsumerAckWriter {
     @GuardedBy("this")
     private <T> void send(Supplier<CompletionStage<T>> request, Consumer<T> onSuccess, Consumer<Throwable> onFailure) {
         isWriting = true;
-        // The operations may also throw.
-        whenDone(CompletableFuture.completedFuture(request).thenCompose(Supplier::get), (response, failure) -> {
-            synchronized (this) {
-                isWriting = false;
-                isPaused = failure != null;
-                if (failure != null) {
-                    onFailure.accept(failure);
-                } else {
-                    onSuccess.accept(response);
-                }
-                write();
-            }
-        });
+        // The operations may also throw. They complete on Raft's threads, and a callback may visit all groups.
+        Executor executor = kv.member().reads().executorOf(principal.tenant());
+        whenDone(
+                CompletableFuture.completedFuture(request).thenCompose(Supplier::get),
+                (response, failure) -> {
+                    synchronized (this) {
+                        isWriting = false;
+                        isPaused = failure != null;
+                        if (failure != null) {
+                            onFailure.accept(failure);
+                        } else {
+                            onSuccess.accept(response);
+                        }
+                        write();
+                    }
+                },
+                executor);
     }
 
     /**
@@ -329,6 +341,9 @@ final class ConsumerAckWriter {
         /** How many consumers have each revision and name. A consumer that has not named itself has an empty name. */
         private final TreeMap<ConsumerAck.Consumer, Integer> positions =
                 new TreeMap<>(ConsumerAck.Consumer.SLOWEST_FIRST);
+
+        /** The keys of {@link #positions} that have a name. */
+        private final Set<ConsumerAck.Consumer> named = new TreeSet<>(ConsumerAck.Consumer.SLOWEST_FIRST);
 
         private int consumers;
 
@@ -344,10 +359,12 @@ final class ConsumerAckWriter {
 
         /** Adds a consumer, or with -1 removes it. */
         void count(String process, Position position, int change) {
-            positions.merge(
-                    new ConsumerAck.Consumer(process, position.getRevision()),
-                    change,
-                    (count, more) -> count + more == 0 ? null : count + more);
+            ConsumerAck.Consumer consumer = new ConsumerAck.Consumer(process, position.getRevision());
+            if (positions.merge(consumer, change, (count, more) -> count + more == 0 ? null : count + more) == null) {
+                named.remove(consumer);
+            } else if (!consumer.name().isEmpty()) {
+                named.add(consumer);
+            }
             consumers += change;
             preserving += position.getPreserving() ? change : 0;
         }
@@ -355,10 +372,8 @@ final class ConsumerAckWriter {
         /** Returns the value that the key should have; null if the key should not exist. */
         @Nullable
         ConsumerAck desired() {
-            List<ConsumerAck.Consumer> slowest = positions.keySet().stream()
-                    .filter(consumer -> !consumer.name().isEmpty())
-                    .limit(ConsumerAck.MAX_NAMED)
-                    .toList();
+            List<ConsumerAck.Consumer> slowest =
+                    named.stream().limit(ConsumerAck.MAX_NAMED).toList();
             return consumers == 0
                     ? null
                     : new ConsumerAck(positions.firstKey().revision(), consumers, preserving, slowest);

@@ -32,6 +32,7 @@ import dev.pharos.wire.value.KeyRange;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -100,7 +101,17 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
     @GuardedBy("this")
     private boolean wasAuthEnabled;
 
-    private record ConsumerId(Tenant tenant, long id) {}
+    /** The order keeps a lookup quick even if a client chooses IDs with equal hash codes. */
+    private record ConsumerId(Tenant tenant, long id) implements Comparable<ConsumerId> {
+        private static final Comparator<ConsumerId> ORDER = Comparator.comparingLong(ConsumerId::id)
+                .thenComparing(consumer -> consumer.tenant().name())
+                .thenComparing(consumer -> consumer.tenant().kind());
+
+        @Override
+        public int compareTo(ConsumerId other) {
+            return ORDER.compare(this, other);
+        }
+    }
 
     /**
      * Creates the service without consumers.
@@ -190,7 +201,7 @@ public final class ConsumerService extends ConsumersGrpc.ConsumersImplBase {
         private final Account callAccount;
 
         @GuardedBy("ConsumerService.this")
-        private final Map<ByteString, Position> positions = new HashMap<>();
+        private final Map<ByteString, Position> positions = ConsumerAckWriter.newPrefixMap();
 
         /** Null until the stream has delivered all positions. */
         @GuardedBy("ConsumerService.this")

@@ -1,11 +1,17 @@
 package dev.pharos.server.api.gateway;
 
+import static dev.pharos.wire.internal.DetachedFutures.whenDone;
+
 import com.google.protobuf.Message;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.server.api.gateway.JsonResponseEncoder.Text;
 import dev.pharos.server.network.http.json.JsonObjectSplitter;
 import dev.pharos.server.network.http.json.ProtobufJsonReader;
 import dev.pharos.server.network.http.json.ProtobufJsonReader.InvalidJsonException;
 import dev.pharos.wire.error.ErrorExplanation;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.GrpcRejection;
+import dev.pharos.wire.internal.Rpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -13,14 +19,13 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +35,10 @@ import org.jspecify.annotations.Nullable;
  * empty input is an empty message. For a method with a stream of requests, every object is a request. The stream ends
  * with the input, or at the first invalid request.
  */
-final class GatewayCall extends ClientCall.Listener<Message> {
+final class GatewayCall extends ClientCall.Listener<CompletableFuture<Text>> {
     private final MethodDescriptor<Message, Message> method;
     private final Message prototype;
-    private final ClientCall<Message, Message> call;
+    private final ClientCall<Message, CompletableFuture<Text>> call;
     private final int maxMessageBytes;
     private final int maxOperations;
     private final JsonObjectSplitter input = new JsonObjectSplitter();
@@ -41,11 +46,11 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     /** Null when gRPC has ended the call. A service may still work on it, and must not keep the connection. */
     private @Nullable Client client;
 
-    /** Releases the memory of a single response. */
-    private Runnable releaseMemory = () -> {};
+    /** The text of the last response. The end of the call is reported after it. */
+    private CompletableFuture<?> lastResponse = CompletableFuture.completedFuture(null);
 
-    /** The error if there was no memory for the response. */
-    private @Nullable Status memoryError;
+    /** Completes when the last response has been passed on. */
+    private CompletableFuture<?> sent = lastResponse;
 
     private boolean inputEnded;
     private boolean requestsEnded;
@@ -62,49 +67,46 @@ final class GatewayCall extends ClientCall.Listener<Message> {
             GatewayResponse response,
             Runnable drained) {
         this.method = method;
-        this.prototype = prototype(method);
+        this.prototype = prototype(method.getRequestMarshaller());
         this.client = new Client(response, drained);
         this.maxMessageBytes = settings.maxMessageBytes();
         this.maxOperations = settings.maxOperations();
-        MethodDescriptor<Message, Message> called = method.getType().serverSendsOneMessage()
-                ? withMemoryLimit(method, headers, settings.responseMemory())
-                : method;
-        this.call = settings.channel().newCall(called, CallOptions.DEFAULT.withExecutor(settings.loop()));
+        JsonResponseEncoder.Call responses = new JsonResponseEncoder.Call(
+                headers,
+                prototype(method.getResponseMarshaller()),
+                response.format(),
+                settings.loop(),
+                !method.getType().serverSendsOneMessage());
+        this.call = settings.channel()
+                .newCall(
+                        method.toBuilder(
+                                        method.getRequestMarshaller(),
+                                        new TextMarshaller(settings.encoder(), responses))
+                                .build(),
+                        CallOptions.DEFAULT.withExecutor(settings.loop()));
     }
 
-    /** Reserves memory before a response is parsed; its length is known before that. */
-    private MethodDescriptor<Message, Message> withMemoryLimit(
-            MethodDescriptor<Message, Message> original, Metadata headers, ResponseMemoryLimiter responseMemory) {
-        Marshaller<Message> marshaller = original.getResponseMarshaller();
-        Marshaller<Message> limiting = new Marshaller<>() {
-            @Override
-            public InputStream stream(Message response) {
-                return marshaller.stream(response);
-            }
+    /** Converts responses to JSON instead of decoding them. */
+    private record TextMarshaller(JsonResponseEncoder encoder, JsonResponseEncoder.Call call)
+            implements Marshaller<CompletableFuture<Text>> {
+        @Override
+        public InputStream stream(CompletableFuture<Text> response) {
+            throw new UnsupportedOperationException("the gateway sends no responses to services");
+        }
 
-            @Override
-            public Message parse(InputStream response) {
-                try {
-                    releaseMemory = responseMemory.reserve(headers, response.available());
-                } catch (StatusRuntimeException rejected) {
-                    memoryError = rejected.getStatus();
-                    throw rejected;
-                } catch (IOException broken) {
-                    throw new UncheckedIOException(broken);
-                }
-                return marshaller.parse(response);
+        @Override
+        public CompletableFuture<Text> parse(InputStream response) {
+            try {
+                return encoder.encode(call, response);
+            } catch (IOException | OutOfMemoryError failure) {
+                return CompletableFuture.failedFuture(failure);
             }
-        };
-        return original.toBuilder(original.getRequestMarshaller(), limiting).build();
+        }
     }
 
     /** What all calls of a connection have in common. */
     record Settings(
-            Channel channel,
-            Executor loop,
-            int maxMessageBytes,
-            int maxOperations,
-            ResponseMemoryLimiter responseMemory) {
+            Channel channel, EventExecutor loop, int maxMessageBytes, int maxOperations, JsonResponseEncoder encoder) {
         /** The limit for a request in JSON: Base64 needs a third more, plus names and white space. */
         int maxTextBytes() {
             return 2 * maxMessageBytes + 64 * 1024;
@@ -128,12 +130,12 @@ final class GatewayCall extends ClientCall.Listener<Message> {
         return opened;
     }
 
-    private static Message prototype(MethodDescriptor<Message, Message> method) {
-        if (method.getRequestMarshaller() instanceof MethodDescriptor.PrototypeMarshaller<Message> generated
+    private static Message prototype(Marshaller<Message> marshaller) {
+        if (marshaller instanceof MethodDescriptor.PrototypeMarshaller<Message> generated
                 && generated.getMessagePrototype() != null) {
             return generated.getMessagePrototype();
         }
-        throw new IllegalArgumentException(method.getFullMethodName() + " has no protobuf requests");
+        throw new IllegalArgumentException(marshaller + " does not name its protobuf message");
     }
 
     void feed(ByteBuf bytes) {
@@ -170,6 +172,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     void cancel() {
         if (!closed) {
             call.cancel("context canceled", null);
+            lastResponse.cancel(false);
         }
     }
 
@@ -257,12 +260,13 @@ final class GatewayCall extends ClientCall.Listener<Message> {
         if (!closed) {
             closed = true;
             input.clear();
-            releaseMemory.run();
+            GatewayResponse response = response();
             call.cancel("rejected by the gateway", null);
+            lastResponse.cancel(false);
             if (hasSingleRequest()) {
-                response().reject(status);
+                response.reject(status);
             } else {
-                response().close(status, "");
+                response.close(status, "");
             }
         }
     }
@@ -273,28 +277,63 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     }
 
     @Override
-    public void onMessage(Message message) {
+    public void onMessage(CompletableFuture<Text> response) {
+        lastResponse = response;
+        sent = response.handle((text, failure) -> {
+            if (failure == null) {
+                sendResponse(text);
+            } else {
+                onResponseLost(CompletionCause.of(failure));
+            }
+            return null;
+        });
         if (closed) {
-            releaseMemory.run();
+            response.cancel(false);
+        }
+    }
+
+    private void sendResponse(Text text) {
+        if (closed) {
+            text.drop();
             return;
         }
-        respondOrAbort(() -> response().send(message, releaseMemory));
-        if (response().isWritable()) {
+        respondOrAbort(() -> response().send(text));
+        if (!closed && response().isWritable()) {
             call.request(1);
         } else {
             requestPending = true;
         }
     }
 
+    private void onResponseLost(Throwable failure) {
+        if (closed) {
+            return;
+        }
+        if (failure instanceof RequestRejectedException noMemory) {
+            // The call has already had its effect.
+            RequestRejectedException error =
+                    Rpc.of(method).effect() == Rpc.Effect.READ ? noMemory : RequestRejectedException.responseDropped();
+            end(error.error().toStatus(), error.advice());
+            call.cancel("no memory for the response", null);
+        } else {
+            abort();
+        }
+    }
+
     @Override
     public void onClose(Status status, @Nullable Metadata trailers) {
-        if (!closed) {
-            closed = true;
-            input.clear();
-            Status result = memoryError == null ? status : memoryError;
-            respondOrAbort(() -> response().close(result, ErrorExplanation.find(status, trailers)));
-        }
-        client = null;
+        whenDone(sent, (done, failure) -> {
+            if (!closed) {
+                end(status, ErrorExplanation.find(status, trailers));
+            }
+            client = null;
+        });
+    }
+
+    private void end(Status status, String explanation) {
+        closed = true;
+        input.clear();
+        respondOrAbort(() -> response().close(status, explanation));
     }
 
     private GatewayResponse response() {
@@ -305,22 +344,25 @@ final class GatewayCall extends ClientCall.Listener<Message> {
         try {
             respond.run();
         } catch (OutOfMemoryError exhausted) {
-            closed = true;
-            input.clear();
-            releaseMemory.run();
-            call.cancel("no direct memory for the response", null);
-            response().abort();
+            abort();
         }
+    }
+
+    private void abort() {
+        closed = true;
+        input.clear();
+        GatewayResponse response = response();
+        call.cancel("the response cannot be sent", null);
+        response.abort();
     }
 
     /** Receives the responses and the status of a gateway call. Called on the event loop of the connection. */
     interface GatewayResponse {
-        /**
-         * Sends a message.
-         *
-         * @param onSent runs when the message is sent or dropped
-         */
-        void send(Message message, Runnable onSent);
+        /** Returns how the messages must be written. */
+        GatewayJson.Format format();
+
+        /** Sends the text of a message, and takes ownership of it. */
+        void send(Text text);
 
         /** Ends a call that was never made because its request was invalid. */
         void reject(Status status);

@@ -1,5 +1,6 @@
 package dev.pharos.server.api.gateway;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Message;
 import dev.pharos.server.network.http.json.ProtobufJsonWriter;
 import io.grpc.Status;
@@ -7,6 +8,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Objects;
 
 /** Creates the gateway's JSON for messages and errors. */
@@ -15,27 +18,44 @@ final class GatewayJson {
 
     private GatewayJson() {}
 
-    static ByteBuf message(Message message, ByteBufAllocator allocator) {
-        // Base64 needs a third more. A long buffer that grows is copied each time.
-        long bytes = FIRST_BYTES + message.getSerializedSize() * 3L / 2;
-        return encode("", message, "", allocator.buffer((int) Math.min(bytes, Integer.MAX_VALUE)));
-    }
-
-    /** A message of a stream, followed by a line end that may be empty. */
-    static ByteBuf result(Message message, String lineEnd, ByteBufAllocator allocator) {
-        return encode("{\"result\":", message, "}" + lineEnd, allocator.buffer(FIRST_BYTES));
-    }
-
-    private static ByteBuf encode(String prefix, Message message, String suffix, ByteBuf out) {
-        try {
-            ByteBufUtil.writeAscii(out, prefix);
-            ProtobufJsonWriter.write(message, out);
-            ByteBufUtil.writeAscii(out, suffix);
-            return out;
-        } catch (OutOfMemoryError exhausted) {
-            out.release();
-            throw exhausted;
+    /** How the responses of a call are written: each message between a prefix and a suffix. */
+    record Format(String prefix, String suffix, ByteBufAllocator allocator) {
+        static Format ofSingleResponse(ByteBufAllocator allocator) {
+            return new Format("", "", allocator);
         }
+
+        /** @param lineEnd follows each message; may be empty */
+        static Format ofStream(String lineEnd, ByteBufAllocator allocator) {
+            return new Format("{\"result\":", "}" + lineEnd, allocator);
+        }
+
+        ByteBuf encode(Message message) throws IOException {
+            return encode(message.getSerializedSize(), out -> ProtobufJsonWriter.write(message, out));
+        }
+
+        /** Converts an encoded message without decoding it as a whole. */
+        ByteBuf encode(InputStream message, Message prototype) throws IOException {
+            return encode(message.available(), out -> ProtobufJsonWriter.write(decoderOf(message), prototype, out));
+        }
+
+        private ByteBuf encode(int messageBytes, Content content) throws IOException {
+            // Base64 needs a third more. A long buffer that grows is copied each time.
+            ByteBuf out = allocator.buffer((int) Math.min(FIRST_BYTES + messageBytes * 3L / 2, Integer.MAX_VALUE));
+            try {
+                ByteBufUtil.writeAscii(out, prefix);
+                content.writeTo(out);
+                ByteBufUtil.writeAscii(out, suffix);
+                return out;
+            } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+                out.release();
+                throw failure;
+            }
+        }
+    }
+
+    @FunctionalInterface
+    private interface Content {
+        void writeTo(ByteBuf out) throws IOException;
     }
 
     static ByteBuf error(Status status, String explanation) {
@@ -66,5 +86,12 @@ final class GatewayJson {
             ByteBufUtil.writeAscii(out, "}]");
         }
         out.writeByte('}');
+    }
+
+    /** A response comes from this member, and is nested as deeply as the transaction that it has accepted. */
+    static CodedInputStream decoderOf(InputStream response) {
+        CodedInputStream decoder = CodedInputStream.newInstance(response);
+        decoder.setRecursionLimit(Integer.MAX_VALUE);
+        return decoder;
     }
 }

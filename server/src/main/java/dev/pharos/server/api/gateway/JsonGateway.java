@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import com.google.protobuf.Message;
 import dev.pharos.server.api.gateway.GatewayCall.GatewayResponse;
+import dev.pharos.server.api.gateway.JsonResponseEncoder.Text;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
@@ -51,17 +52,16 @@ public final class JsonGateway {
     private final Channel channel;
     private final int maxMessageBytes;
     private final int maxOperations;
-    private final ResponseMemoryLimiter responseMemory;
+    private final JsonResponseEncoder encoder;
 
     /**
      * Creates a gateway to the services behind this channel.
      *
      * @param maxMessageBytes size limit of a request in protobuf, the same as on the gRPC port
      * @param maxOperations maximum number of operations in one branch of a transaction
-     * @param responseMemory memory for single responses; those of streams are sent one after the other
      */
-    public JsonGateway(Channel channel, int maxMessageBytes, int maxOperations, ResponseMemoryLimiter responseMemory) {
-        this.responseMemory = responseMemory;
+    public JsonGateway(Channel channel, int maxMessageBytes, int maxOperations, JsonResponseEncoder encoder) {
+        this.encoder = encoder;
         this.maxOperations = maxOperations;
         this.channel = channel;
         this.maxMessageBytes = maxMessageBytes;
@@ -79,7 +79,7 @@ public final class JsonGateway {
             return exchange.respondAndIgnoreBody(HttpGatewayResponse.errorResponse(404, NOT_FOUND));
         }
         GatewayCall.Settings settings =
-                new GatewayCall.Settings(channel, exchange.executor(), maxMessageBytes, maxOperations, responseMemory);
+                new GatewayCall.Settings(channel, exchange.executor(), maxMessageBytes, maxOperations, encoder);
         if (WebsocketUpgrade.isRequested(head) && !WebsocketUpgrade.isValid(head)) {
             return exchange.respondAndIgnoreBody(
                     CompleteHttpResponse.error(400, "Bad Request").with("Sec-WebSocket-Version", "13"));
@@ -217,8 +217,7 @@ public final class JsonGateway {
 
         private final HttpServerExchange exchange;
         private final boolean stream;
-        private @Nullable Message single;
-        private Runnable onSingleSent = () -> {};
+        private @Nullable Text single;
 
         HttpGatewayResponse(HttpServerExchange exchange, MethodDescriptor<?, ?> method) {
             this.exchange = exchange;
@@ -226,15 +225,20 @@ public final class JsonGateway {
         }
 
         @Override
-        public void send(Message message, Runnable onSent) {
+        public GatewayJson.Format format() {
+            return stream
+                    ? GatewayJson.Format.ofStream("\n", exchange.allocator())
+                    : GatewayJson.Format.ofSingleResponse(exchange.allocator());
+        }
+
+        @Override
+        public void send(Text text) {
             if (!stream) {
-                single = message;
-                onSingleSent = onSent;
+                single = text;
                 return;
             }
             beginStream();
-            exchange.write(GatewayJson.result(message, "\n", exchange.allocator()));
-            onSent.run();
+            exchange.write(text.bytes(), text.onSent());
         }
 
         private void beginStream() {
@@ -246,6 +250,7 @@ public final class JsonGateway {
 
         @Override
         public void reject(Status status) {
+            dropSingle();
             exchange.respond(errorResponse(GatewayHttpStatus.of(status.getCode()), status));
         }
 
@@ -258,13 +263,12 @@ public final class JsonGateway {
                 exchange.write(GatewayJson.streamError(status, explanation).writeByte('\n'));
                 exchange.endResponse();
             } else if (status.isOk() && single != null) {
-                CompleteHttpResponse whole = jsonResponse(200, GatewayJson.message(single, exchange.allocator()))
-                        .with(GRPC_CONTENT_TYPE, "application/grpc");
+                Text text = single;
                 single = null;
-                exchange.respond(whole, onSingleSent);
+                exchange.respond(
+                        jsonResponse(200, text.bytes()).with(GRPC_CONTENT_TYPE, "application/grpc"), text.onSent());
             } else {
-                single = null;
-                onSingleSent.run();
+                dropSingle();
                 exchange.respond(callError(
                         status.isOk()
                                 ? Status.INTERNAL.withDescription("the call completed without a response")
@@ -275,7 +279,15 @@ public final class JsonGateway {
 
         @Override
         public void abort() {
+            dropSingle();
             exchange.abort();
+        }
+
+        private void dropSingle() {
+            if (single != null) {
+                single.drop();
+                single = null;
+            }
         }
 
         private CompleteHttpResponse callError(Status status, String explanation) {

@@ -4,6 +4,7 @@ import static dev.pharos.wire.internal.DetachedFutures.detach;
 
 import com.google.protobuf.Message;
 import dev.pharos.server.api.gateway.GatewayCall.GatewayResponse;
+import dev.pharos.server.api.gateway.JsonResponseEncoder.Text;
 import dev.pharos.server.network.limits.ReceiveAccount;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.wire.internal.GrpcRejection;
@@ -156,10 +157,16 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
     /** Sends the result of the call as WebSocket frames. */
     private record WebSocketResponse(ChannelHandlerContext ctx, boolean stream) implements GatewayResponse {
         @Override
-        public void send(Message message, Runnable onSent) {
-            ByteBuf text =
-                    stream ? GatewayJson.result(message, "", ctx.alloc()) : GatewayJson.message(message, ctx.alloc());
-            ctx.writeAndFlush(new TextWebSocketFrame(text)).addListener(written -> onSent.run());
+        public GatewayJson.Format format() {
+            return stream
+                    ? GatewayJson.Format.ofStream("", ctx.alloc())
+                    : GatewayJson.Format.ofSingleResponse(ctx.alloc());
+        }
+
+        @Override
+        public void send(Text text) {
+            ctx.writeAndFlush(new TextWebSocketFrame(text.bytes()))
+                    .addListener(written -> text.onSent().run());
         }
 
         @Override

@@ -18,6 +18,7 @@ import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.authpb.User;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.LeaseLeasesResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.etcdserverpb.PutResponse;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
@@ -161,7 +162,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
         try {
             recheck(member.auth());
             if (message instanceof LeaseTimeToLiveResponse lease) {
-                // The keys come from the leader, whose list may contain keys that this member has not checked.
+                // Keys may have been attached since the request was checked.
                 member.authorizer(credentials)
                         .requireLeaseKeys(Access.READ, Lists.transform(lease.getKeysList(), Bytes::fromByteString));
             }
@@ -181,11 +182,13 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
         super.sendMessage(message);
     }
 
-    /** A long response stays in the heap until the client reads it. Write responses are already charged. */
+    /** A long response stays in the heap until the client reads it. Some have a reservation of their own. */
     private boolean tryHold(Message response) {
         return response instanceof PutResponse
                 || response instanceof DeleteRangeResponse
                 || response instanceof TxnResponse
+                || response instanceof LeaseTimeToLiveResponse
+                || response instanceof LeaseLeasesResponse
                 || response instanceof LockResponse
                 || response instanceof CampaignResponse
                 || response.getSerializedSize() <= ResponseMemoryBudget.UNCOUNTED_BYTES

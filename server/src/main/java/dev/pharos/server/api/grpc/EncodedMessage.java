@@ -22,6 +22,11 @@ interface EncodedMessage extends Closeable {
         return false;
     }
 
+    /** An estimate of the heap that the message keeps until it has been written. */
+    default long heapBytes() {
+        return sizeBytes();
+    }
+
     /** The revision in the header of a range response, for the audit log; 0 for other messages. */
     default long revision() {
         return 0;

@@ -2,6 +2,7 @@ package dev.pharos.server.api.grpc;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
+import dev.pharos.server.network.ResponseLimits.DetachableResponse;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -59,12 +60,13 @@ final class EncodedMessageMarshaller {
      * The input stream through which gRPC sends an encoded message. It is drained at once, or read in parts; then only
      * one part is in memory at a time.
      */
-    static final class EncodedMessageStream extends InputStream implements KnownLength, Drainable {
+    static final class EncodedMessageStream extends InputStream implements KnownLength, Drainable, DetachableResponse {
         private static final int BUFFER_BYTES = 16 * 1024;
 
         private final EncodedMessage message;
         private int remaining;
         private @Nullable ChunkBuffer buffer;
+        private boolean isDetached;
 
         EncodedMessageStream(EncodedMessage message) {
             this.message = message;
@@ -109,8 +111,23 @@ final class EncodedMessageMarshaller {
         }
 
         @Override
+        public long heapBytes() {
+            return message.heapBytes();
+        }
+
+        /** Only possible before anything has been read. */
+        @Override
+        public InputStream detach() {
+            isDetached = true;
+            remaining = 0;
+            return new EncodedMessageStream(message);
+        }
+
+        @Override
         public void close() {
-            message.close();
+            if (!isDetached) {
+                message.close();
+            }
             remaining = 0;
             if (buffer != null) {
                 buffer.bytes.release();

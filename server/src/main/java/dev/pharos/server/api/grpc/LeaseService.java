@@ -2,9 +2,11 @@ package dev.pharos.server.api.grpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pharos.kvstore.operations.LeaseOperations;
+import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.FairBudget.Account;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
@@ -29,10 +31,12 @@ import java.util.function.LongFunction;
 /** The gRPC service {@code etcdserverpb.Lease}. */
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final LeaseOperations leases;
+    private final ResponseMemoryBudget responseMemory;
     private final Set<LeaseKeepAliveCall> keepAlives = ConcurrentHashMap.newKeySet();
     private volatile boolean stopping;
 
-    public LeaseService(LeaseOperations leases) {
+    public LeaseService(LeaseOperations leases, ResponseMemoryBudget responseMemory) {
+        this.responseMemory = responseMemory;
         this.leases = leases;
     }
 
@@ -64,14 +68,16 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
         private final Optional<ChargedCall<?, ?>> charges = ChargedCall.current();
+        private final Account account = ChargedCall.currentAccount();
         private long lastRequest = System.nanoTime() - BUSY_NANOS;
 
         @Override
         public CompletionStage<LeaseKeepAliveResponse> apply(long id) {
             long previous = lastRequest;
             lastRequest = System.nanoTime();
-            CompletionStage<LeaseKeepAliveResponse> renewed =
-                    lastRequest - previous < BUSY_NANOS ? leases.renew(id) : leases.renewBatched(id);
+            CompletionStage<LeaseKeepAliveResponse> renewed = lastRequest - previous < BUSY_NANOS
+                    ? leases.renew(id, account.tenant())
+                    : leases.renewBatched(id, account.tenant());
             charges.ifPresent(call -> call.retainUntil(renewed));
             return renewed;
         }
@@ -85,12 +91,12 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> call) {
-        GrpcResponder.send(call, () -> leases.timeToLive(request));
+        GrpcResponder.send(call, () -> leases.timeToLive(request, GrpcResponder.trackMemory(responseMemory, call)));
     }
 
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> call) {
-        GrpcResponder.sendNow(call, leases::list);
+        GrpcResponder.send(call, () -> leases.list(GrpcResponder.trackMemory(responseMemory, call)));
     }
 
     /**

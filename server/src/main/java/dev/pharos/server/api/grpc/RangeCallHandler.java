@@ -19,6 +19,7 @@ import dev.pharos.kvstore.validation.RangeQueryMapper;
 import dev.pharos.kvstore.validation.RequestValidator;
 import dev.pharos.runtime.budget.ChargedCall;
 import dev.pharos.runtime.budget.FairExecutor;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.value.Bytes;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 
 /**
  * Handles {@code Range} and {@code RangeStream}. Small ranges are read on the calling thread. Larger ones are read on a
@@ -64,7 +64,8 @@ public final class RangeCallHandler {
         MemoryReservation reservation = GrpcResponder.trackMemory(kv.responseMemory(), call);
         RequestValidator.validateRange(request);
         return kv.measure(Read.RANGE, () -> {
-            CompletableFuture<Void> readIndex = kv.awaitFreshness(Freshness.of(request.getSerializable()));
+            CompletableFuture<Void> readIndex =
+                    kv.awaitFreshness(Freshness.of(request.getSerializable()), reservation.tenant());
             return readIndex.isDone() && !readIndex.isCompletedExceptionally()
                     ? read(request, reservation)
                     : readIndex.thenCompose(ready -> read(request, reservation));
@@ -76,7 +77,7 @@ public final class RangeCallHandler {
         ReadView view = kv.view();
         ResponseHeader header = kv.member().header(view.revision());
         Optional<EncodedMessage> built = Optional.empty();
-        if (query.range().isSingle() || ReadCost.isLookup(query, view)) {
+        if (ReadCost.isLookup(query, view)) {
             built = Optional.of(new RangeResponseMessage(header, view.range(query)));
         } else if (query.isInKeyOrder() && ReadCost.isNewest(query, view)) {
             built = readInline(query, view, header);
@@ -164,10 +165,10 @@ public final class RangeCallHandler {
                     () -> GrpcResponder.charged(respondWhole(request, call)).thenApply(RangeStreamCall::asSingleChunk));
             return;
         }
-        Executor worker = workers.of(ChargedCall.currentAccount().tenant());
-        RangeStreamCall streamCall = new RangeStreamCall(kv, query, streaming, worker, chunkBytes);
+        Tenant tenant = ChargedCall.currentAccount().tenant();
+        RangeStreamCall streamCall = new RangeStreamCall(kv, query, streaming, workers.of(tenant), chunkBytes);
         streaming.setOnReadyHandler(streamCall::sendMore);
-        CompletionStage<Void> readIndex = kv.awaitFreshness(Freshness.of(request.getSerializable()));
+        CompletionStage<Void> readIndex = kv.awaitFreshness(Freshness.of(request.getSerializable()), tenant);
         GrpcResponder.charged(readIndex).whenComplete((ready, failure) -> {
             if (failure == null) {
                 streamCall.start();
@@ -216,6 +217,11 @@ public final class RangeCallHandler {
         @Override
         public long sizeBytes() {
             return size.pairBytes() + RangeResponseMessage.sizeWithoutPairs(header, size.more(), size.count());
+        }
+
+        @Override
+        public long heapBytes() {
+            return 0;
         }
 
         @Override

@@ -63,8 +63,7 @@ public record WriteRecorder(MemberContext member, Optional<AuditLog> auditLog, T
         return !changes.puts().isEmpty()
                 || !changes.deletions().isEmpty()
                 || (command.hasLeaseRevoke()
-                        && !leases.unsortedKeysOf(command.getLeaseRevoke().getID())
-                                .isEmpty());
+                        && leases.attachedBytes(command.getLeaseRevoke().getID()) > 0);
     }
 
     /**

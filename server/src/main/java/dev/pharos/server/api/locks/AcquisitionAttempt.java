@@ -2,16 +2,14 @@ package dev.pharos.server.api.locks;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.operations.KvOperations;
-import dev.pharos.kvstore.operations.KvOperations.Freshness;
+import dev.pharos.kvstore.operations.LockWaiters;
 import dev.pharos.server.api.locks.LockQueueKeys.QueuedKey;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import io.grpc.SynchronizationContext;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -27,10 +25,9 @@ import org.jspecify.annotations.Nullable;
  *                              +---none older---> acquired
  * </pre>
  *
- * <p>Each contender puts a key under a prefix; the oldest key by create revision holds the lock or leads. A contender
- * waits only for the key right before its own, so that a release wakes one contender and not all of them, and its own
- * key, so that it notices when its lease expires. If the attempt fails or is canceled before its turn, it deletes its
- * key, unless this member has ended the wait so that the caller continues on another member.
+ * <p>Each contender puts a key under a prefix; the oldest key by create revision holds the lock or leads. As in etcd,
+ * the attempt waits through outages, and notices the expiry of its lease only when the older keys are gone. If it fails
+ * or is canceled before its turn, it deletes its key.
  *
  * <p>Nothing blocks. The steps run one at a time in a synchronization context, on the threads that deliver the
  * responses, so the fields need no lock.
@@ -104,7 +101,7 @@ final class AcquisitionAttempt {
                         onEnqueued(new Enqueued(lease, response.getHeader()), key, response);
                     }
                 }))
-                // Drops the response: it has the value of the lock's owner, which a waiter isn't charged for.
+                // Drops the response: it may have the value of the lock's owner, which a waiter isn't charged for.
                 .thenRun(() -> {});
     }
 
@@ -121,8 +118,10 @@ final class AcquisitionAttempt {
             return;
         }
         queuedKey = own;
-        List<KeyValue> first = response.getResponses(1).getResponseRange().getKvsList();
-        boolean isFirst = first.isEmpty() || first.get(0).getCreateRevision() == own.createRevision();
+        RangeResponse queue = response.getResponses(1).getResponseRange();
+        boolean isFirst = response.getSucceeded()
+                ? queue.getCount() == 1
+                : queue.getKvs(0).getCreateRevision() == own.createRevision();
         Runnable next = isFirst
                 ? () -> succeed(new Acquired(own, enqueued.lease(), enqueued.header(), enqueued.header()))
                 : () -> awaitTurn(enqueued, own);
@@ -147,7 +146,7 @@ final class AcquisitionAttempt {
     }
 
     private void awaitTurn(Enqueued enqueued, QueuedKey own) {
-        wait = store.awaitTurn(entry.keys().contender(own), Freshness.LINEARIZABLE);
+        wait = store.awaitTurn(entry.keys().contender(own), LockWaiters.Service.ETCD);
         onResult(wait, header -> succeed(new Acquired(own, enqueued.lease(), enqueued.header(), header)));
     }
 
@@ -166,13 +165,6 @@ final class AcquisitionAttempt {
         }
         if (queuedKey == null) {
             enqueuing.whenComplete((enqueued, ignored) -> outcome.completeExceptionally(failure));
-        } else if (KvOperations.errorOf(failure).equals(Optional.of(EtcdError.TIMEOUT_WAITING_FOR_APPLY))) {
-            // A retry on another member finds the key of the caller's lease. A late deletion would then take its lock
-            // away.
-            if (entry.lease() == 0) {
-                deleteKey(queuedKey);
-            }
-            outcome.completeExceptionally(failure);
         } else {
             deleteKey(queuedKey).whenComplete((deleted, ignored) -> outcome.completeExceptionally(failure));
         }

@@ -31,13 +31,10 @@ public final class CoordinationErrorMapper {
         return withCode(status).asRuntimeException();
     }
 
-    /**
-     * Changes the code of the errors that etcd's Go client knows. The error with which a member sends its waiters to
-     * another member stays retryable.
-     */
+    /** Changes the code of the errors that etcd's Go client knows. */
     private static Status withCode(Status status) {
         return EtcdError.withMessage(status.getDescription())
-                .filter(error -> error.knownToGoClient() && error != EtcdError.TIMEOUT_WAITING_FOR_APPLY)
+                .filter(EtcdError::knownToGoClient)
                 .map(error -> Status.UNKNOWN.withDescription(error.message()))
                 .orElse(status);
     }

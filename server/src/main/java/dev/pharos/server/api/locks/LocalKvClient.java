@@ -1,6 +1,5 @@
 package dev.pharos.server.api.locks;
 
-import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.kvstore.operations.LockWaiters;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
@@ -38,7 +37,7 @@ public interface LocalKvClient {
      *
      * @return the header of the read that showed the key as the oldest
      */
-    CompletableFuture<ResponseHeader> awaitTurn(LockWaiters.Contender contender, Freshness freshness);
+    CompletableFuture<ResponseHeader> awaitTurn(LockWaiters.Contender contender, LockWaiters.Service service);
 
     /** Deletes the keys of a lock's holder, and lets the next holder begin before that is committed. */
     CompletionStage<ReleaseResponse> release(ReleaseRequest request);

@@ -34,12 +34,15 @@ record LockQueueKeys(ByteString name) {
         return prefix().concat(ByteString.copyFromUtf8(digits));
     }
 
-    RangeRequest oldestKeyRequest() {
-
+    private RangeRequest.Builder queueRequest() {
         KeyRange range = range();
         return RangeRequest.newBuilder()
                 .setKey(range.key().toByteString())
-                .setRangeEnd(range.rangeEnd().toByteString())
+                .setRangeEnd(range.rangeEnd().toByteString());
+    }
+
+    RangeRequest oldestKeyRequest() {
+        return queueRequest()
                 .setSortTarget(RangeRequest.SortTarget.CREATE)
                 .setSortOrder(RangeRequest.SortOrder.ASCEND)
                 .setLimit(1)
@@ -47,13 +50,14 @@ record LockQueueKeys(ByteString name) {
     }
 
     /**
-     * Puts the key if it doesn't exist. The response contains the existing pair, if there was one, and the oldest key.
+     * Puts the key and counts the queue. If the key exists, the response contains that pair and the oldest key instead.
+     * Finding the oldest key takes a scan on the apply thread, so a new contender leaves that to its wait.
      */
     TxnRequest enqueueRequest(ByteString key, ByteString value, long lease) {
         return TxnRequest.newBuilder()
                 .addCompare(compareCreateRevision(key, 0))
                 .addSuccess(put(key, value, lease))
-                .addSuccess(toOperation(oldestKeyRequest()))
+                .addSuccess(toOperation(queueRequest().setCountOnly(true).build()))
                 .addFailure(toOperation(RangeRequest.newBuilder().setKey(key).build()))
                 .addFailure(toOperation(oldestKeyRequest()))
                 .build();

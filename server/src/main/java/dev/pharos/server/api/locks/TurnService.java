@@ -1,7 +1,7 @@
 package dev.pharos.server.api.locks;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.kvstore.operations.KvOperations.Freshness;
+import dev.pharos.kvstore.operations.LockWaiters;
 import dev.pharos.kvstore.operations.LockWaiters.Contender;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.QueueMembership;
@@ -47,7 +47,7 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
                 Bytes.fromByteString(request.getName()),
                 request.getPartsList().stream().map(Bytes::fromByteString).toList());
         Contender own = new Contender(queue, Bytes.fromByteString(request.getKey()), request.getCreateRevision());
-        CompletableFuture<ResponseHeader> turn = clientFactory.get().awaitTurn(own, Freshness.SERIALIZABLE);
+        CompletableFuture<ResponseHeader> turn = clientFactory.get().awaitTurn(own, LockWaiters.Service.TURNS);
         Runnable cancel = () -> turn.completeExceptionally(EtcdError.CONTEXT_CANCELED.toException());
         new CancellableResult<>(turn, cancel)
                 .map(header -> TurnResponse.newBuilder().setHeader(header).build())

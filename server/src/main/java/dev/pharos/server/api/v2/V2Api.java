@@ -118,11 +118,6 @@ public final class V2Api implements RequestHandler, AutoCloseable {
         keys.endWatches();
     }
 
-    /** Ends the watches that are open now, so that their clients poll again. */
-    public void endCurrentWatches() {
-        keys.endCurrentWatches();
-    }
-
     @Override
     public void close() {
         auth.close();

@@ -202,10 +202,6 @@ final class V2KeysHandler implements V2Api.Handler {
 
     void endWatches() {
         isStopping = true;
-        endCurrentWatches();
-    }
-
-    void endCurrentWatches() {
         watches.forEach(watch -> watch.call.exchange().executor().execute(watch::end));
     }
 

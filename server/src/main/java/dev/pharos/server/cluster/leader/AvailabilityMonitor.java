@@ -21,7 +21,6 @@ import java.util.function.Supplier;
  */
 public final class AvailabilityMonitor {
     private static final int CHECKS_BEFORE_REPORT = 3;
-    private static final int CHECKS_BEFORE_CUT_OFF = 6;
     private static final System.Logger LOG = System.getLogger(AvailabilityMonitor.class.getName());
 
     private final LongSupplier leader;
@@ -34,12 +33,9 @@ public final class AvailabilityMonitor {
     private long lastLeader;
     private boolean wasStalled;
 
-    /** Ends the calls that should continue on another member. */
+    /** Ends the calls that require a leader, so that they continue on another member. */
     public interface Listener {
         void leaderLost();
-
-        /** There has been no leader for longer than repeated elections take, so the others may have one. */
-        void cutOff();
 
         void stalled();
     }
@@ -83,9 +79,6 @@ public final class AvailabilityMonitor {
         } else if (checksWithoutLeader >= CHECKS_BEFORE_REPORT) {
             listener.leaderLost();
         }
-        if (checksWithoutLeader >= CHECKS_BEFORE_CUT_OFF) {
-            listener.cutOff();
-        }
     }
 
     private void logChange(boolean isStalled) {
@@ -93,7 +86,7 @@ public final class AvailabilityMonitor {
             LOG.log(
                     Level.WARNING,
                     "this member cannot keep up with the leader,"
-                            + " and is sending its clients to other members; check its disk and its network");
+                            + " and ends the calls that require a leader; check its disk and its network");
         } else if (wasStalled && !isStalled) {
             LOG.log(Level.INFO, "this member accepts calls again");
         }

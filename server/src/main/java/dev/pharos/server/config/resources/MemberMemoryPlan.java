@@ -152,9 +152,12 @@ public final class MemberMemoryPlan {
         return heapBytes / 12;
     }
 
-    /** The events of one revision that are read for watchers, such as the deletion of all keys. Held only briefly. */
+    /**
+     * What a watcher may get of one revision, such as the deletion of all keys. The watch hub needs this much for
+     * each of the events, their previous pairs and their encoding, and only while watchers are catching up.
+     */
     long revisionBytes() {
-        return heapBytes / 4;
+        return heapBytes / 8;
     }
 
     /** A snapshot is due after this many bytes of the log. Frequent snapshots cost flushes of the store. */

@@ -18,7 +18,11 @@ public record WorkerPools(
         ScheduledExecutorService leases,
         ExecutorService segments)
         implements AutoCloseable {
-    private static final int READER_THREADS = 2;
+    private static final int READERS_PER_TENANT = 2;
+
+    /** A read of an old revision can take seconds, so one tenant must not be able to occupy all threads. */
+    private static final int READER_THREADS = READERS_PER_TENANT + 1;
+
     private static final int MAX_QUEUED_READS = 1024;
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
@@ -29,7 +33,7 @@ public record WorkerPools(
         ExecutorService readerThreads = Executors.newFixedThreadPool(READER_THREADS, named("long-read"));
         return new WorkerPools(
                 readerThreads,
-                new FairExecutor(readerThreads, MAX_QUEUED_READS),
+                new FairExecutor(readerThreads, MAX_QUEUED_READS, READERS_PER_TENANT),
                 Executors.newSingleThreadScheduledExecutor(named("timer")),
                 Executors.newSingleThreadScheduledExecutor(named("lease-reaper")),
                 Executors.newSingleThreadExecutor(named("log-segments")));

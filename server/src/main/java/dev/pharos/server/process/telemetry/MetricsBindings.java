@@ -93,7 +93,6 @@ public final class MetricsBindings {
                 metrics.watches().streams.set(now.streams());
                 metrics.watches().watchers.set(now.watchers());
                 metrics.watches().slowWatchers.set(now.slowWatchers());
-                metrics.watches().pendingEvents.set(now.pendingEvents());
             }
         };
     }

@@ -10,11 +10,13 @@ import dev.pharos.server.listen.fakes.FakeServer;
 import dev.pharos.server.network.FailingAllocator;
 import dev.pharos.server.network.ListenerProtocols;
 import dev.pharos.server.network.RawConnection;
+import dev.pharos.server.network.ResponseLimits;
 import dev.pharos.server.network.http.ResponseSender;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.server.observation.health.FakeMember;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.internal.FairBudget;
+import dev.pharos.wire.internal.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -46,7 +48,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,7 +60,8 @@ class JsonGatewayTest {
     private final FakeServer services = new FakeServer();
     private final EndlessSnapshotService maintenance = new EndlessSnapshotService();
     private final BlockingQueue<Metadata> seen = new LinkedBlockingQueue<>();
-    private final AtomicBoolean isReleased = new AtomicBoolean();
+    private final ResponseLimits responseLimits = FakeServer.responseLimits(FairExecutor.direct());
+    private final FairBudget heap = new FairBudget(64 << 20);
     private Server inProcess;
     private ManagedChannel channel;
     private HttpRouter router;
@@ -81,7 +83,7 @@ class JsonGatewayTest {
                         channel,
                         FakeServer.MAX_MESSAGE_BYTES,
                         Integer.MAX_VALUE,
-                        (headers, bytes) -> () -> isReleased.set(true))),
+                        new JsonResponseEncoder(headers -> Tenant.SERVER, responseLimits, heap))),
                 new HttpAccessPolicy(Set.of("*"), Set.of(), Set.of("*"), session -> false));
         server = new TestHttpServer(
                 ListenerProtocols.both(services.grpc(), router.pipeline(new ReceiveBudget(64 << 20))));
@@ -372,7 +374,8 @@ class JsonGatewayTest {
                 RawConnection snapshot = server.connect()) {
             assertThat(range.send(post("/v3/kv/range", "{\"key\":\"Zm9v\"}")).readToEnd())
                     .isEmpty();
-            assertThat(isReleased).isTrue();
+            assertThat(responseLimits.responseMemory().usedBytes() + heap.usedBytes())
+                    .isZero();
             assertThat(snapshot.send(post("/v3/maintenance/snapshot", "{}")).readToEnd())
                     .doesNotContain("blob");
             assertThat(maintenance.cancelled()).isTrue();

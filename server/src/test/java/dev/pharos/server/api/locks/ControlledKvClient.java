@@ -2,7 +2,6 @@ package dev.pharos.server.api.locks;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.kvstore.operations.LockWaiters;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
@@ -204,7 +203,7 @@ final class ControlledKvClient implements LocalKvClient {
 
     /** Checks the queue again after each change in it. */
     @Override
-    public CompletableFuture<ResponseHeader> awaitTurn(LockWaiters.Contender contender, Freshness freshness) {
+    public CompletableFuture<ResponseHeader> awaitTurn(LockWaiters.Contender contender, LockWaiters.Service service) {
         CompletableFuture<ResponseHeader> turn = new CompletableFuture<>();
         Runnable check = () -> check(contender, turn);
         OpenWatch watch = watch(contender.range(), pairs.revision() + 1, new Watcher() {
@@ -238,10 +237,13 @@ final class ControlledKvClient implements LocalKvClient {
                     .map(KeyValue::getCreateRevision)
                     .sorted()
                     .toList();
-            if (!created.contains(contender.createRevision())) {
-                turn.completeExceptionally(new RequestRejectedException(EtcdError.LOCK_SESSION_EXPIRED));
-            } else if (created.get(0) == contender.createRevision()) {
+            if (!created.isEmpty() && created.get(0) < contender.createRevision()) {
+                return;
+            }
+            if (created.contains(contender.createRevision())) {
                 turn.complete(response.getHeader());
+            } else {
+                turn.completeExceptionally(new RequestRejectedException(EtcdError.LOCK_SESSION_EXPIRED));
             }
         });
     }

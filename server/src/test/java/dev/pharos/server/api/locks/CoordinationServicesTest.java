@@ -99,11 +99,12 @@ class CoordinationServicesTest {
     }
 
     @Test
-    void a_waiting_contender_gets_an_error_when_its_lease_expires() {
+    void a_contender_whose_lease_has_expired_gets_an_error_at_its_turn() {
         locks().lock(lock(1));
         ReceivedMessages<LockResponse> second = new ReceivedMessages<>();
         LockGrpc.newStub(channel).lock(lock(2), second);
         pairs.expire(2);
+        pairs.expire(1);
         store.runAll();
         assertThat(second.failure.getStatus())
                 .extracting(Status::getCode, Status::getDescription)

@@ -75,11 +75,12 @@ class ElectionsTest {
     }
 
     @Test
-    void a_waiting_contender_fails_when_its_lease_expires() {
+    void a_candidate_whose_lease_has_expired_is_never_elected() {
         elected(1, "a");
         CancellableResult<CampaignResponse> second = campaign(2, "b");
         store.runAll();
         pairs.expire(2);
+        pairs.expire(1);
         rejected(EtcdError.LOCK_SESSION_EXPIRED, second.outcome());
     }
 

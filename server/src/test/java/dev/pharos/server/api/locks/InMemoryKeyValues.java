@@ -122,7 +122,8 @@ final class InMemoryKeyValues {
                 .sorted(request.getSortOrder() == RangeRequest.SortOrder.DESCEND ? order.reversed() : order)
                 .limit(request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit())
                 .toList();
-        return RangeResponse.newBuilder().setHeader(header()).addAllKvs(matches).build();
+        RangeResponse.Builder response = RangeResponse.newBuilder().setHeader(header());
+        return (request.getCountOnly() ? response.setCount(matches.size()) : response.addAllKvs(matches)).build();
     }
 
     TxnResponse txn(TxnRequest request) {

@@ -90,9 +90,9 @@ class LocksTest {
         waits(second);
         CancellableResult<LockResponse> third = lock("door", 3);
         pairs.delete("door/2");
-        assertThat(failure(second)).hasMessage(EtcdError.LOCK_SESSION_EXPIRED.message());
         waits(third);
         pairs.delete("door/1");
+        assertThat(failure(second)).hasMessage(EtcdError.LOCK_SESSION_EXPIRED.message());
         LockResponse held = held(third);
         assertThat(held.getHeader().getRevision()).isEqualTo(pairs.revision());
         assertThat(store.openWatches()).isZero();
@@ -111,14 +111,16 @@ class LocksTest {
     }
 
     @Test
-    void a_waiting_contender_fails_when_its_lease_expires() {
+    void a_contender_whose_lease_has_expired_fails_when_its_turn_comes() {
         held(lock("door", 1));
         CancellableResult<LockResponse> second = lock("door", 2);
         waits(second);
         pairs.expire(2);
+        waits(second);
+        pairs.delete("door/1");
         assertThat(failure(second)).hasMessage(EtcdError.LOCK_SESSION_EXPIRED.message());
         assertThat(store.openWatches()).isZero();
-        assertThat(pairs.keys()).containsExactly("door/1");
+        assertThat(pairs.keys()).isEmpty();
     }
 
     @Test
@@ -128,8 +130,9 @@ class LocksTest {
         waits(second);
         pairs.delete("door/2");
         pairs.put("door/2", "");
+        pairs.delete("door/1");
         assertThat(failure(second)).hasMessage(EtcdError.LOCK_SESSION_EXPIRED.message());
-        assertThat(pairs.keys()).containsExactly("door/1", "door/2");
+        assertThat(pairs.keys()).containsExactly("door/2");
     }
 
     @Test

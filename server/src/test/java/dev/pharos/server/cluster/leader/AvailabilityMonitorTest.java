@@ -30,11 +30,6 @@ class AvailabilityMonitorTest implements AvailabilityMonitor.Listener {
         reports.add("stalled");
     }
 
-    @Override
-    public void cutOff() {
-        reports.add("cut off");
-    }
-
     private void check(int times) {
         for (int i = 0; i < times; i++) {
             monitor.check(this);
@@ -51,7 +46,7 @@ class AvailabilityMonitorTest implements AvailabilityMonitor.Listener {
         check(1);
         leader.set(0);
         check(2);
-        assertThat(reports).containsExactly("lost", "lost", "lost", "lost", "cut off");
+        assertThat(reports).containsExactly("lost", "lost", "lost", "lost");
         assertThat(monitor.isStalled()).isFalse();
     }
 

@@ -5,7 +5,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.runtime.text.JsonBuilder;
-import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,7 @@ public final class LeaseExpiries {
         if (member.status().leader() == 0 || !requestPermits.tryAcquire()) {
             return CompletableFuture.completedFuture(OptionalLong.empty());
         }
-        return leases.timeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).build())
+        return leases.timeToLive(id)
                 .handle((response, failure) -> {
                     requestPermits.release();
                     return failure != null || response.getTTL() == LeaseOperations.NO_SUCH_LEASE

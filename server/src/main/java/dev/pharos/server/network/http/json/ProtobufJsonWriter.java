@@ -1,17 +1,24 @@
 package dev.pharos.server.network.http.json;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.WireFormat;
 import dev.pharos.runtime.text.JsonEscaping;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
 
 /** Writes protobuf messages as compact JSON: fields in the order of the schema, without default values. */
 public final class ProtobufJsonWriter {
+
+    /** Nested messages up to this size are decoded as a whole. */
+    private static final int MAX_DECODED_BYTES = 64 * 1024;
 
     private ProtobufJsonWriter() {}
 
@@ -24,13 +31,74 @@ public final class ProtobufJsonWriter {
                     out.writeByte(',');
                 }
                 first = false;
-                out.writeByte('"');
-                ByteBufUtil.writeAscii(out, field.getName());
-                out.writeByte('"').writeByte(':');
+                name(field, out);
                 field(field, message.getField(field), out);
             }
         }
         out.writeByte('}');
+    }
+
+    /**
+     * Writes an encoded message, of which only a small part is in the heap at a time. The fields keep their encoded
+     * order, in which the elements of a repeated field must follow each other.
+     */
+    public static void write(CodedInputStream in, Message prototype, ByteBuf out) throws IOException {
+        out.writeByte('{');
+        FieldDescriptor previous = null;
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            FieldDescriptor field =
+                    prototype.getDescriptorForType().findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            if (field == null) {
+                in.skipField(tag);
+                continue;
+            }
+            if (field.equals(previous)) {
+                out.writeByte(',');
+            } else {
+                ByteBufUtil.writeAscii(out, previous == null ? "" : previous.isRepeated() ? "]," : ",");
+                name(field, out);
+                ByteBufUtil.writeAscii(out, field.isRepeated() ? "[" : "");
+            }
+            previous = field;
+            if (field.getType() == FieldDescriptor.Type.MESSAGE) {
+                nested(
+                        in,
+                        prototype.newBuilderForType().newBuilderForField(field).getDefaultInstanceForType(),
+                        out);
+            } else {
+                scalars(in, tag, prototype, field, out);
+            }
+        }
+        ByteBufUtil.writeAscii(out, previous != null && previous.isRepeated() ? "]}" : "}");
+    }
+
+    private static void nested(CodedInputStream in, Message prototype, ByteBuf out) throws IOException {
+        int length = in.readRawVarint32();
+        int outerLimit = in.pushLimit(length);
+        if (length <= MAX_DECODED_BYTES) {
+            write(prototype.getParserForType().parseFrom(in), out);
+        } else {
+            write(in, prototype, out);
+        }
+        in.popLimit(outerLimit);
+    }
+
+    /** Writes the next value, or several packed ones. Protobuf decodes a value only as a part of its message. */
+    private static void scalars(CodedInputStream in, int tag, Message prototype, FieldDescriptor field, ByteBuf out)
+            throws IOException {
+        UnknownFieldSet.Builder encoded = UnknownFieldSet.newBuilder();
+        encoded.mergeFieldFrom(tag, in);
+        Object value = prototype
+                .getParserForType()
+                .parseFrom(encoded.build().toByteString())
+                .getField(field);
+        elements(field, field.isRepeated() ? (List<?>) value : List.of(value), out);
+    }
+
+    private static void name(FieldDescriptor field, ByteBuf out) {
+        out.writeByte('"');
+        ByteBufUtil.writeAscii(out, field.getName());
+        out.writeByte('"').writeByte(':');
     }
 
     private static void field(FieldDescriptor field, Object value, ByteBuf out) {
@@ -39,15 +107,19 @@ public final class ProtobufJsonWriter {
             return;
         }
         out.writeByte('[');
+        elements(field, (List<?>) value, out);
+        out.writeByte(']');
+    }
+
+    private static void elements(FieldDescriptor field, List<?> values, ByteBuf out) {
         boolean first = true;
-        for (Object element : (List<?>) value) {
+        for (Object element : values) {
             if (!first) {
                 out.writeByte(',');
             }
             first = false;
             single(field, element, out);
         }
-        out.writeByte(']');
     }
 
     private static void single(FieldDescriptor field, Object value, ByteBuf out) {

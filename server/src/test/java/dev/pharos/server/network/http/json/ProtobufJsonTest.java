@@ -1,6 +1,7 @@
 package dev.pharos.server.network.http.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
@@ -18,9 +19,11 @@ import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.MoveLeaderRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
@@ -28,12 +31,19 @@ import dev.pharos.wire.proto.mvccpb.KeyValue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ProtobufJsonTest {
+    /** Also checks that the encoded message is converted to the same text. */
     private static String write(Message message) {
         ByteBuf out = Unpooled.buffer();
         ProtobufJsonWriter.write(message, out);
+        ByteBuf converted = Unpooled.buffer();
+        assertThatCode(() -> ProtobufJsonWriter.write(
+                        message.toByteString().newCodedInput(), message.getDefaultInstanceForType(), converted))
+                .doesNotThrowAnyException();
+        assertThat(converted.toString(StandardCharsets.UTF_8)).isEqualTo(out.toString(StandardCharsets.UTF_8));
         return out.toString(StandardCharsets.UTF_8);
     }
 
@@ -236,5 +246,24 @@ class ProtobufJsonTest {
         assertThat(reference.build()).isEqualTo(message);
         assertThat(read(JsonFormat.printer().print(message), WatchResponse.newBuilder()))
                 .isEqualTo(message);
+    }
+
+    @Test
+    void large_nested_responses_are_converted_piece_by_piece() {
+        Random random = new Random(1);
+        TxnResponse.Builder txn = TxnResponse.newBuilder().setSucceeded(true);
+        for (int range = 0; range < 20; range++) {
+            RangeResponse.Builder pairs =
+                    txn.addResponsesBuilder().getResponseRangeBuilder().setCount(range);
+            for (int i = random.nextInt(6); i > 0; i--) {
+                byte[] value = new byte[random.nextInt(1 << random.nextInt(19))];
+                random.nextBytes(value);
+                pairs.addKvsBuilder().setValue(ByteString.copyFrom(value)).setLease(random.nextLong());
+            }
+        }
+        TxnResponse.Builder outer = TxnResponse.newBuilder();
+        outer.addResponsesBuilder().setResponseTxn(txn);
+
+        assertThat(write(outer.build())).hasSizeGreaterThan(outer.build().getSerializedSize());
     }
 }
