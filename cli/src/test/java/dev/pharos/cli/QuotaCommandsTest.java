@@ -98,6 +98,20 @@ final class QuotaCommandsTest {
     }
 
     @Test
+    void long_keys_exhaust_the_key_memory_of_a_quota_before_its_bytes() throws Exception {
+        Client client = site.connect("root", 1);
+        limit("prefix long/ --bytes 1MiB --key-memory 64KiB");
+        String name = "long/" + "k".repeat(10_000);
+        IntStream.range(0, 3).forEach(i -> client.kv().put(name + i, "v"));
+
+        assertThatThrownBy(() -> client.kv().put(name + 3, "v")).hasMessageContaining("65536 for bytes of key memory");
+        assertThat(site.succeed("quota list")).containsPattern("prefix +long/ .* 5\\d\\S*KiB/64KiB");
+        client.kv().put(Put.of(name + 0, "attached").withLease(client.leases().grant(HOUR)));
+        client.kv().delete(Delete.key(name + 1));
+        client.kv().put(name + 3, "v");
+    }
+
+    @Test
     void the_leases_of_a_user_count_on_all_members_and_after_a_restart() throws Exception {
         site.addUser("leaky", "leaky/");
         limit("user leaky --leases 2");

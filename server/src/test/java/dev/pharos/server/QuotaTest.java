@@ -9,6 +9,7 @@ import static dev.pharos.kvstore.validation.TestRequests.txn;
 import static dev.pharos.server.LocalClusterClient.errorOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.formats.internal.Quota;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
@@ -74,6 +75,21 @@ class QuotaTest {
         alarms(AlarmAction.DEACTIVATE);
         client.kv().put(put("tiny", "1"));
         assertThat(client.value("tiny")).isEqualTo("1");
+    }
+
+    @Test
+    void a_quota_can_be_set_and_keys_can_be_deleted_in_a_full_store() {
+        fillUp();
+        Quota quota = Quota.ofApplication("greedy");
+        String key = quota.subject().key().toUtf8();
+
+        client.kv().put(put(key, quota.toJson().toString()));
+
+        assertThat(client.value(key)).isEqualTo(quota.toJson().toString());
+        assertThat(errorOf(() -> client.kv().put(put(key, "v".repeat(500_000)))))
+                .contains(FULL);
+        assertThat(alarms(AlarmAction.GET).getAlarmsList()).hasSize(1);
+        assertThat(client.kv().deleteRange(delete("k", "l")).getDeleted()).isPositive();
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pharos.cli.launch.Launcher.Ended;
 import dev.pharos.client.Client;
 import dev.pharos.client.rpc.AuthRpc;
+import dev.pharos.formats.internal.Quota;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.wire.internal.tls.PemFiles;
@@ -222,6 +223,9 @@ final class InitTest {
                             .join()
                             .getUsersList())
                     .containsExactly("backup", "root");
+            assertThat(root.kv()
+                            .get(Quota.ofApplication("backup").subject().key().toUtf8()))
+                    .isPresent();
             root.kv().put("kept", "1");
         }
         succeed(pharos("backup --once --to ./archive --credentials ./prod/backup/backup.credentials"

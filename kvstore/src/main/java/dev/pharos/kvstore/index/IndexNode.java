@@ -7,6 +7,9 @@ package dev.pharos.kvstore.index;
 abstract class IndexNode {
     private final Object owner;
 
+    /** One more than the length of all live keys in the subtree; 0 until that is first needed. */
+    private volatile long keyBytesPlusOne;
+
     IndexNode(Object owner) {
         this.owner = owner;
     }
@@ -20,6 +23,22 @@ abstract class IndexNode {
 
     /** Returns the total size of their pairs. */
     abstract long pairBytes();
+
+    /**
+     * Returns the total length of the live keys from one rank up to another, both relative to this node. Only for
+     * published nodes, which remember their totals. Few readers need them, so edits don't maintain them.
+     */
+    final long keyBytes(long from, long to) {
+        if (from > 0 || to < live()) {
+            return sumKeyLengths(from, to);
+        }
+        if (keyBytesPlusOne == 0) {
+            keyBytesPlusOne = 1 + sumKeyLengths(0, live());
+        }
+        return keyBytesPlusOne - 1;
+    }
+
+    abstract long sumKeyLengths(long from, long to);
 
     /** Returns about how much heap this node and its descendants use. */
     abstract long heapBytes();

@@ -82,6 +82,18 @@ final class InnerNode extends IndexNode {
         return OBJECT_BYTES + (long) CHILD_BYTES * children.length + separatorHeapBytes + childHeapBytes;
     }
 
+    @Override
+    long sumKeyLengths(long from, long to) {
+        long sum = 0;
+        long rank = 0;
+        for (int i = 0; i < size && rank < to; rank += liveBelow[i++]) {
+            if (rank + liveBelow[i] > from) {
+                sum += children[i].keyBytes(from - rank, to - rank);
+            }
+        }
+        return sum;
+    }
+
     IndexNode child(int index) {
         return children[index];
     }

@@ -60,6 +60,17 @@ public final class KeyIndex extends KeyLookup {
         return root == null ? 0 : root.heapBytes();
     }
 
+    /**
+     * Returns the total length of the live keys in a range. That takes logarithmic time, besides summing up the nodes
+     * that no earlier call has seen.
+     */
+    public long keyBytes(KeyRange range) {
+        if (root == null || range.isEmpty() || range.isSingle()) {
+            return count(range) * range.key().length();
+        }
+        return root.keyBytes(rank(root, range.key().toByteArray()), rankOfEnd(root, range));
+    }
+
     @Override
     public IndexCursor cursor(KeyRange range) {
         return new IndexCursor(root, range);

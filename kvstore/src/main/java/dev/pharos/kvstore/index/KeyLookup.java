@@ -50,7 +50,7 @@ public abstract sealed class KeyLookup permits KeyIndex, IndexEditor {
         return rankOfEnd(root, range) - rank(root, range.key().toByteArray());
     }
 
-    private static long rankOfEnd(IndexNode root, KeyRange range) {
+    static long rankOfEnd(IndexNode root, KeyRange range) {
         return range.isOpenEnded() ? root.live() : rank(root, range.rangeEnd().toByteArray());
     }
 
@@ -106,7 +106,7 @@ public abstract sealed class KeyLookup permits KeyIndex, IndexEditor {
     }
 
     /** Returns the number of live keys less than the given one. */
-    private static long rank(IndexNode root, byte[] key) {
+    static long rank(IndexNode root, byte[] key) {
         IndexNode node = root;
         long before = 0;
         while (node instanceof InnerNode inner) {

@@ -198,6 +198,18 @@ final class LeafNode extends IndexNode {
         return sum;
     }
 
+    @Override
+    long sumKeyLengths(long from, long to) {
+        long sum = 0;
+        long rank = 0;
+        for (int i = 0; i < count && rank < to; i++) {
+            if (isLive(i) && rank++ >= from) {
+                sum += keyLength(i);
+            }
+        }
+        return sum;
+    }
+
     int keyLength(int index) {
         return prefix + end(index) - suffix(index);
     }

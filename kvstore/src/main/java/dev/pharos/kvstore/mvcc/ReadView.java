@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.index.IndexEntry;
+import dev.pharos.kvstore.index.KeyIndex;
 import dev.pharos.kvstore.index.KeyLookup;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event;
@@ -86,6 +87,11 @@ public final class ReadView {
     /** Returns the size of the first pairs of a range in a response; all pairs if the limit is 0 or less. */
     public long pairBytes(KeyRange range, long limit) {
         return snapshot.index().pairBytes(range, limit);
+    }
+
+    /** Returns the total length of the live keys in a range. Not for the view of a transaction in progress. */
+    public long keyBytes(KeyRange range) {
+        return ((KeyIndex) snapshot.index()).keyBytes(range);
     }
 
     /** Returns whether all keys of a range pass a test. With KEYS_ONLY, the test sees only their numbers. */

@@ -112,8 +112,8 @@ public final class MemberWrites implements LeaseProposals {
     }
 
     /**
-     * Creates the first users and roles of a cluster, or enables authentication. The change has no user, so all members
-     * reject it once authentication is enabled, however late it arrives.
+     * Creates the first users, roles and quotas of a cluster, or enables authentication. The change has no user, so all
+     * members reject it once authentication is enabled, however late it arrives.
      */
     public CompletableFuture<AppliedResult> initializeAuth(InternalRaftRequest.Builder change) {
         return proposer.propose(change);

@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.operations;
 
+import static dev.pharos.wire.internal.DetachedFutures.detach;
+
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -193,9 +195,25 @@ public final class QuotaEnforcer {
         }
         Supplier<WriterId> writer = () -> WriterId.of(tenant, changes.firstPutKey());
         chargeReserve(store, writer, () -> cost);
-        // A lease keeps a second copy of each of its keys.
-        chargeReserve(memory, writer, () -> cost(changes, put -> heapBytes(put) * (put.getLease() == 0 ? 1 : 2)));
+        chargeReserve(memory, writer, () -> cost(changes, put -> heapBytes(put) + leaseCopyBytes(put)));
         return fits(cost) ? proposal.get() : check(cost).thenCompose(enough -> proposal.get());
+    }
+
+    /**
+     * Proposes a small command regardless of the space. Every member, also one of etcd, rejects a put while the alarm
+     * is active, so the entries just before the command clear it. The next write that does not fit raises it again.
+     *
+     * @param attempts more than one, because this member may not have applied the alarm yet
+     */
+    <T> CompletionStage<T> admitDespiteAlarms(Supplier<CompletionStage<T>> proposal, int attempts) {
+        member.applied().alarms().active().stream()
+                .filter(alarm -> alarm.kind() == Kind.NOSPACE)
+                .forEach(alarm -> detach(propose(AlarmAction.DEACTIVATE, alarm.member())));
+        return proposal.get()
+                .exceptionallyCompose(
+                        failure -> attempts > 1 && KvOperations.errorOf(failure).equals(Optional.of(EtcdError.NO_SPACE))
+                                ? admitDespiteAlarms(proposal, attempts - 1)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     private void chargeReserve(ManagedSpace space, Supplier<WriterId> writer, LongSupplier cost) {
@@ -298,7 +316,7 @@ public final class QuotaEnforcer {
         return propose(action, member.memberId());
     }
 
-    CompletionStage<?> propose(AlarmAction action, long raisedBy) {
+    CompletableFuture<?> propose(AlarmAction action, long raisedBy) {
         return member.ownWrites()
                 .alarm(action, AlarmType.NOSPACE, raisedBy)
                 .whenComplete((raised, failure) -> hasLoggedReason.set(false));
@@ -335,5 +353,12 @@ public final class QuotaEnforcer {
     private long heapBytes(PutRequest request) {
         boolean exists = member.store().view().count(KeyRange.single(Bytes.fromByteString(request.getKey()))) > 0;
         return exists ? 0 : MvccStore.indexBytesOf(request.getKey().size());
+    }
+
+    /** A lease keeps a second copy of each of its keys, also of one that existed before. */
+    private long leaseCopyBytes(PutRequest request) {
+        boolean isNewCopy = request.getLease() != 0
+                && member.applied().leases().leaseOf(Bytes.fromByteString(request.getKey())) == 0;
+        return isNewCopy ? MvccStore.indexBytesOf(request.getKey().size()) : 0;
     }
 }

@@ -2,6 +2,7 @@ package dev.pharos.kvstore.operations;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
+import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.ApplyCost;
 import dev.pharos.kvstore.auth.Principal;
@@ -16,6 +17,7 @@ import dev.pharos.wire.proto.etcdserverpb.EmptyResponse;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.Request;
+import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>applies the quotas of the tenant and of the prefixes ({@link TenantQuotas});
  *   <li>delays a writer that fills the history too fast ({@link HistoryThrottle});
  *   <li>lets expensive commands take turns ({@link ApplyQueue});
- *   <li>checks that the store and the memory for keys have room ({@link QuotaEnforcer});
+ *   <li>checks that the store and the memory for keys have room ({@link QuotaEnforcer}), except for a quota;
  *   <li>proposes the command under the user's name, so that each member checks the permissions when it applies it.
  * </ol>
  *
@@ -58,6 +60,8 @@ public final class WriteGate {
     private static final double MAX_TRIVIAL_FRACTION = 1.0 / 4096;
 
     private static final long MAX_TRIVIAL_CHANGED_BYTES = 768;
+
+    private static final int QUOTA_UPDATE_ATTEMPTS = 3;
 
     private final MemberContext member;
     private final TenantQuotas quotas;
@@ -126,13 +130,20 @@ public final class WriteGate {
             Tenant tenant = principal.tenant();
             Supplier<CompletionStage<T>> queued =
                     () -> inTurn(tenant, cost, () -> space.admit(tenant, changes, proposal));
+            // An operator must be able to stop the client that has filled the store.
+            Supplier<CompletionStage<T>> withRoom = () -> isQuotaUpdate(command)
+                    ? space.admitDespiteAlarms(proposal, QUOTA_UPDATE_ATTEMPTS)
+                    : space.throttle(tenant, changes, queued);
             return LeaseOwnership.check(
-                    member,
-                    principal.caller(),
-                    changes,
-                    timer,
-                    () -> quotas.admit(tenant, changes, () -> space.throttle(tenant, changes, queued)));
+                    member, principal.caller(), changes, timer, () -> quotas.admit(tenant, changes, withRoom));
         });
+    }
+
+    /** The number of quotas is limited, so these writes cannot fill the store with keys. */
+    private boolean isQuotaUpdate(InternalRaftRequestOrBuilder command) {
+        return command.hasPut()
+                && Quota.isUpdate(command.getPut())
+                && member.store().view().count(KeyRange.prefix(Quota.KEYS)) <= Quota.MAX_COUNT;
     }
 
     /** A member that cannot receive an entry would never get past it. */

@@ -45,6 +45,7 @@ final class QuotaAccount {
     private long pendingBytes;
 
     private long pendingKeys;
+    private long pendingKeyMemory;
     private long pendingGrants;
 
     /**
@@ -52,9 +53,9 @@ final class QuotaAccount {
      *
      * @param attached the leases that it attaches keys to
      */
-    record Demand(long writtenBytes, long newBytes, long newKeys, long grants, Set<Long> attached) {
+    record Demand(long writtenBytes, long newBytes, long newKeys, long newKeyMemory, long grants, Set<Long> attached) {
         Demand writingAtLeast(long bytes) {
-            return new Demand(Math.max(writtenBytes, bytes), newBytes, newKeys, grants, attached);
+            return new Demand(Math.max(writtenBytes, bytes), newBytes, newKeys, newKeyMemory, grants, attached);
         }
     }
 
@@ -127,8 +128,8 @@ final class QuotaAccount {
         }
         long newBytes = 0;
         long newKeys = 0;
-        boolean limitsStore =
-                quota.limits().containsKey(Limit.BYTES) || quota.limits().containsKey(Limit.KEYS);
+        long newNameBytes = 0;
+        boolean limitsStore = quota.limitsStore();
         if (limitsStore && v2Bytes > 0) {
             throw Status.RESOURCE_EXHAUSTED
                     .withDescription(ErrorExplanation.QUOTA_EXCEEDED + quota.subject()
@@ -141,6 +142,7 @@ final class QuotaAccount {
                 IndexCursor old = view.cursor(KeyRange.single(put.getKey()));
                 boolean exists = old.nextLive();
                 newKeys += exists ? 0 : 1;
+                newNameBytes += exists ? 0 : put.getKey().length();
                 newBytes += exists
                         ? growth(put.getValue(), old)
                         : size(put.getValue(), view.revision(), view.revision(), 1);
@@ -149,7 +151,8 @@ final class QuotaAccount {
         Set<Long> attached = !countsAttachedLeases()
                 ? Set.of()
                 : puts.stream().map(PutRequest::getLease).filter(id -> id != 0).collect(Collectors.toSet());
-        return new Demand(written, newBytes, newKeys, grantsLease ? 1 : 0, attached);
+        return new Demand(
+                written, newBytes, newKeys, Quota.keyMemoryOf(newKeys, newNameBytes), grantsLease ? 1 : 0, attached);
     }
 
     private static long growth(PutRequest put, IndexCursor old) {
@@ -178,6 +181,9 @@ final class QuotaAccount {
         if (exceeds(Limit.BYTES, demand.newBytes(), pendingBytes, state)) {
             return Optional.of(Limit.BYTES);
         }
+        if (exceeds(Limit.KEY_MEMORY, demand.newKeyMemory(), pendingKeyMemory, state)) {
+            return Optional.of(Limit.KEY_MEMORY);
+        }
         if (exceeds(Limit.LEASES, newLeases, pendingGrants, state)) {
             return Optional.of(Limit.LEASES);
         }
@@ -196,7 +202,7 @@ final class QuotaAccount {
                 && used(limit, state) + pending + more > quota.limit(limit);
     }
 
-    /** Returns the bytes, keys or leases that count against the quota. */
+    /** Returns the bytes, keys, key memory or leases that count against the quota. */
     long used(Limit limit, ReplicatedState state) {
         if (limit == Limit.LEASES) {
             return isOfPrefix()
@@ -204,9 +210,16 @@ final class QuotaAccount {
                     : state.leases().countOf(quota.subject().tenant());
         }
         ReadView view = state.store().view();
-        return ranges(state).stream()
-                .mapToLong(range -> limit == Limit.KEYS ? view.count(range) : view.pairBytes(range, 0))
-                .sum();
+        long sum = 0;
+        for (KeyRange range : ranges(state)) {
+            long keys = view.count(range);
+            if (limit == Limit.KEYS || keys == 0) {
+                sum += keys;
+            } else {
+                sum += limit == Limit.BYTES ? view.pairBytes(range, 0) : Quota.keyMemoryOf(keys, view.keyBytes(range));
+            }
+        }
+        return sum;
     }
 
     /** The store does not record who wrote a key, so a user is charged for all keys that it may write. */
@@ -237,6 +250,7 @@ final class QuotaAccount {
     void addPending(Demand demand, int sign) {
         pendingBytes += sign * demand.newBytes();
         pendingKeys += sign * demand.newKeys();
+        pendingKeyMemory += sign * demand.newKeyMemory();
         pendingGrants += sign * demand.grants();
     }
 

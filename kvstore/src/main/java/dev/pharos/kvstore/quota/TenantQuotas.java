@@ -61,7 +61,7 @@ public final class TenantQuotas implements ChangeBatchListener {
     /** Never changed after it is published. */
     private record Accounts(Map<Subject, QuotaAccount> all, PrefixMap<QuotaAccount> ofPrefixes) {}
 
-    /** A quota, and how much of its bytes, keys and leases is used. */
+    /** A quota, and how much of its bytes, keys, key memory and leases is used. */
     public record QuotaUsage(Quota quota, Map<Limit, Long> used) {}
 
     /** Reads the quotas. Register this object for the store's changes before more entries are applied. */
@@ -318,7 +318,7 @@ public final class TenantQuotas implements ChangeBatchListener {
 
     private synchronized QuotaUsage standingOf(QuotaAccount account) {
         Map<Limit, Long> used = new HashMap<>();
-        for (Limit limit : List.of(Limit.BYTES, Limit.KEYS, Limit.LEASES)) {
+        for (Limit limit : List.of(Limit.BYTES, Limit.KEYS, Limit.KEY_MEMORY, Limit.LEASES)) {
             if (account.quota().limits().containsKey(limit)) {
                 used.put(limit, account.used(limit, state.get()));
             }

@@ -85,6 +85,10 @@ final class IndexModel {
         assertThat(index.count(range))
                 .as("count of %s", range)
                 .isEqualTo(expected.stream().filter(IndexEntry::isLive).count());
+        assertThat(index.keyBytes(range))
+                .as("length of the keys of %s", range)
+                .isEqualTo(
+                        live.stream().mapToLong(entry -> entry.key().length()).sum());
         for (long limit = -1; limit <= expected.size() + 1; limit += 1 + expected.size() / 3) {
             assertThat(index.pairBytes(range, limit))
                     .as("bytes of %d pairs of %s", limit, range)

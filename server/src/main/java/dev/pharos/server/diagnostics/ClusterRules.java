@@ -1,5 +1,6 @@
 package dev.pharos.server.diagnostics;
 
+import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.datadir.DataDir;
@@ -30,6 +31,7 @@ public final class ClusterRules {
     private static final Duration MAX_BACKUP_LAG = Duration.ofMinutes(5);
 
     private static final long MAX_PERCENT = 80;
+    private static final long FILLING_PERCENT = 50;
 
     /** Growth per hour, in percent of the quota. Above it, less than an hour of history fits. */
     private static final long MAX_HOURLY_PERCENT = 70;
@@ -66,6 +68,29 @@ public final class ClusterRules {
         cluster.members().forEach(rules::checkMember);
         rules.problems.sort(Comparator.comparing(problem -> !problem.isCritical()));
         return rules.problems;
+    }
+
+    /**
+     * Returns a problem if a resource is filling, and the quotas together exceed it. Most applications use little of
+     * their quota, so the sum alone is no reason for a warning.
+     *
+     * @param limit the limit of the quotas that divides the resource
+     * @param capacityBytes 0 if the resource has no limit
+     */
+    public static Optional<ClusterProblem> findOvercommitment(
+            Quota.Limit limit, List<Quota> quotas, long usedBytes, long capacityBytes) {
+        // Without a limit for key memory, all permitted bytes may be in keys, each of which may have a copy.
+        double allowedBytes = quotas.stream()
+                .mapToDouble(quota ->
+                        quota.limits().getOrDefault(limit, 2 * quota.limits().getOrDefault(Quota.Limit.BYTES, 0L)))
+                .sum();
+        if (capacityBytes <= 0 || 100 * usedBytes / capacityBytes < FILLING_PERCENT || allowedBytes <= capacityBytes) {
+            return Optional.empty();
+        }
+        return Optional.of(ClusterProblem.warning(
+                limit == Quota.Limit.BYTES ? ProblemKind.STORE_OVERCOMMITTED : ProblemKind.MEMORY_OVERCOMMITTED,
+                Map.of("percent", 100 * usedBytes / capacityBytes, "allowed", (long)
+                        (100 * allowedBytes / capacityBytes))));
     }
 
     /** Returns the reports that are recent enough to judge their members by. */

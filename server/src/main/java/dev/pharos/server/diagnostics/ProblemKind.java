@@ -82,6 +82,16 @@ public enum ProblemKind {
             "Keys and leases use {percent}% of their memory limit on {member}",
             "Stop the client that creates them, delete unneeded keys and leases, and compact. Or increase PHAROS_HEAP.",
             "pharos top --once --sort keys"),
+    STORE_OVERCOMMITTED(
+            "Current keys fill {percent}% of the store, and the quotas together allow {allowed}%",
+            "The applications can fill the store without exceeding their quotas. Lower the limits for bytes, or"
+                    + " increase quota-backend-bytes.",
+            "pharos quota list"),
+    MEMORY_OVERCOMMITTED(
+            "Keys and leases use {percent}% of their memory, and the quotas together allow {allowed}%",
+            "The applications can fill that memory without exceeding their quotas. Lower the limits for key memory, or"
+                    + " increase PHAROS_HEAP.",
+            "pharos quota list"),
     HISTORY_SHORTENED(
             "The history reaches back only {seconds} seconds; the heaviest writer is {writer}",
             "Writes continue, but older changes cannot be undone. To keep more history, limit that writer with a quota,"

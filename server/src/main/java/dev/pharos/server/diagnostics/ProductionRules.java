@@ -186,7 +186,7 @@ public final class ProductionRules {
                 "etcdctl auth enable");
         Set<String> limited = quotas.stream()
                 .filter(quota -> quota.subject().kind() == Quota.Kind.USER
-                        && quota.limits().containsKey(Quota.Limit.BYTES))
+                        && quota.limits().keySet().containsAll(Set.of(Quota.Limit.BYTES, Quota.Limit.KEY_MEMORY)))
                 .map(quota -> quota.subject().name().toUtf8())
                 .collect(Collectors.toSet());
         List<String> unlimited = auth.userNames().stream()
@@ -199,11 +199,11 @@ public final class ProductionRules {
         addIf(
                 !unlimited.isEmpty(),
                 "quota-missing",
-                "These users can fill the store, because they have no quota: "
+                "These users can fill the store, because they have no quota for bytes or key memory: "
                         + unlimited.stream().limit(MAX_LISTED_USERS).collect(Collectors.joining(", "))
                         + (unlimited.size() > MAX_LISTED_USERS ? " and others" : ""),
                 "Applications from pharos apps add have a quota. Set one for each other user:",
-                "pharos quota set user NAME --bytes 256MiB");
+                "pharos quota set user NAME --bytes 256MiB --key-memory 32MiB");
     }
 
     private void checkTopology() {

@@ -2,11 +2,13 @@ package dev.pharos.server.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.server.diagnostics.ClusterMonitor.MemberStatus;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,5 +70,18 @@ final class ClusterRulesTest {
 
         assertThat(HEALTHY).contains(healthy);
         assertThat(found).hasSize(expected == null ? 0 : 1).allMatch(text -> text.contains(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BYTES, 9, 49, false", "BYTES, 8, 99, false", "BYTES, 9, 50, true", "KEY_MEMORY, 9, 50, true"})
+    void quotas_that_exceed_a_resource_matter_once_it_is_filling(
+            Quota.Limit limit, int applications, int usedPercent, boolean isProblem) {
+        Quota quota = Quota.ofApplication("app");
+        long capacity = 8 * quota.limit(limit);
+        long used = capacity * usedPercent / 100;
+
+        assertThat(ClusterRules.findOvercommitment(limit, Collections.nCopies(applications, quota), used, capacity)
+                        .isPresent())
+                .isEqualTo(isProblem);
     }
 }

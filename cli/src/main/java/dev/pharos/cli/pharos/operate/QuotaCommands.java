@@ -55,6 +55,7 @@ public final class QuotaCommands {
                   pharos quota set prefix jobs/ --bytes 100MiB --writes-per-second 50""",
                 flag(Limit.BYTES, "maximum size of the current keys and values; for a user, of all keys it may write"),
                 flag(Limit.KEYS, "maximum number of keys; for a user, of all keys it may write"),
+                flag(Limit.KEY_MEMORY, "maximum memory for those keys; each counts twice its length plus 96 bytes"),
                 flag(Limit.LEASES, "maximum number of leases requested; for a prefix, of leases with a key under it"),
                 flag(Limit.WATCHES, "maximum number of watches on each member"),
                 flag(Limit.WRITES_PER_SECOND, "maximum write requests per second; 0 blocks writes"),
@@ -139,7 +140,7 @@ public final class QuotaCommands {
     }
 
     private static boolean isSize(Limit limit) {
-        return limit == Limit.BYTES || limit == Limit.BYTES_PER_SECOND;
+        return limit == Limit.BYTES || limit == Limit.KEY_MEMORY || limit == Limit.BYTES_PER_SECOND;
     }
 
     private static void remove(RunningCommand command) throws InterruptedException {

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.internal.Tenant;
+import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.value.Bytes;
 import io.grpc.Status;
 import java.util.Arrays;
@@ -25,13 +26,19 @@ public record Quota(Subject subject, Map<Limit, Long> limits) {
 
     private static final int MAX_BYTES = 1024;
 
-    /** An eighth of the default store, and about a ninth of the keys that the default heap holds. */
-    private static final Map<Limit, Long> DEFAULT_SIZE = Map.of(Limit.BYTES, 256L << 20, Limit.KEYS, 200_000L);
+    /** The entry of a key in the index and in its lease, without the name. */
+    private static final int KEY_OVERHEAD_BYTES = 96;
+
+    /** An eighth of the default store, and a third of the memory that the default heap has for keys. */
+    private static final Map<Limit, Long> DEFAULT_SIZE =
+            Map.of(Limit.BYTES, 256L << 20, Limit.KEYS, 200_000L, Limit.KEY_MEMORY, 32L << 20);
 
     /** The resources that a quota can limit. */
     public enum Limit {
         BYTES("bytes"),
         KEYS("keys"),
+        /** See {@link Quota#keyMemoryOf}. */
+        KEY_MEMORY("bytes of key memory"),
         LEASES("leases"),
         WATCHES("watches per member"),
         WRITES_PER_SECOND("writes per second"),
@@ -46,6 +53,11 @@ public record Quota(Subject subject, Map<Limit, Long> limits) {
         /** Returns the name of the flag, and of the field in JSON. */
         public String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+
+        /** Returns whether the limit applies to the keys in the store. */
+        public boolean isOfStore() {
+            return this == BYTES || this == KEYS || this == KEY_MEMORY;
         }
 
         boolean isRate() {
@@ -104,7 +116,7 @@ public record Quota(Subject subject, Map<Limit, Long> limits) {
         if (limits.values().stream().anyMatch(limit -> limit < 0)) {
             throw new IllegalArgumentException("a limit must not be negative");
         }
-        if (subject.kind() == Kind.ADDRESS && (limits.containsKey(Limit.BYTES) || limits.containsKey(Limit.KEYS))) {
+        if (subject.kind() == Kind.ADDRESS && limits.keySet().stream().anyMatch(Limit::isOfStore)) {
             throw new IllegalArgumentException(
                     "an address quota cannot limit bytes or keys, because the store does not record which address"
                             + " wrote a key; set these limits on a user or a prefix instead");
@@ -121,6 +133,30 @@ public record Quota(Subject subject, Map<Limit, Long> limits) {
     /** Returns the quota of a prefix that several applications write, and that none of the others should pay for. */
     public static Quota ofShared(Bytes prefix) {
         return new Quota(new Subject(Kind.PREFIX, prefix), DEFAULT_SIZE);
+    }
+
+    /**
+     * Returns what keys count against {@link Limit#KEY_MEMORY}. Each member keeps the name of a key in its heap, and a
+     * second copy if the key has a lease. Every key counts with both, so attaching a key to a lease needs no more room.
+     *
+     * @param nameBytes the total length of the keys
+     */
+    public static long keyMemoryOf(long keys, long nameBytes) {
+        return KEY_OVERHEAD_BYTES * keys + 2 * nameBytes;
+    }
+
+    /** Returns whether a put sets a quota. */
+    public static boolean isUpdate(PutRequest put) {
+        return put.getKey().startsWith(KEYS.toByteString())
+                && put.getLease() == 0
+                && put.getSerializedSize() <= 3 * MAX_BYTES;
+    }
+
+    /** Returns whether the quota limits the keys in the store. */
+    public boolean limitsStore() {
+        return limits.containsKey(Limit.BYTES)
+                || limits.containsKey(Limit.KEYS)
+                || limits.containsKey(Limit.KEY_MEMORY);
     }
 
     /** Decodes a key-value pair under {@link #KEYS}; empty if it is malformed. Limits of later versions are ignored. */

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.formats.internal.ApplicationRole;
 import dev.pharos.formats.internal.ApplicationRole.Preset;
+import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.PasswordHashes;
 import dev.pharos.kvstore.operations.MemberContext;
@@ -16,7 +17,9 @@ import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
+import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -93,10 +96,26 @@ record InitialUsers(String rootHash, Optional<String> backupHash) {
                 BACKUP,
                 hash,
                 new ApplicationRole(backup, List.of()).add(Preset.BACKUP).permissions())));
+        backupHash.ifPresent(hash -> steps.add(createQuota(Quota.ofApplication(BACKUP))));
         steps.add(command().setAuthEnable(AuthEnableRequest.getDefaultInstance()));
         for (InternalRaftRequest.Builder step : steps) {
             member.ownWrites().initializeAuth(step).get();
         }
+    }
+
+    /** A user without keys can still grant leases and open watches. */
+    private static InternalRaftRequest.Builder createQuota(Quota quota) {
+        ByteString key = quota.subject().key().toByteString();
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        txn.addCompareBuilder()
+                .setKey(key)
+                .setTarget(Compare.CompareTarget.CREATE)
+                .setCreateRevision(0);
+        txn.addSuccessBuilder()
+                .getRequestPutBuilder()
+                .setKey(key)
+                .setValue(ByteString.copyFromUtf8(quota.toJson().toString()));
+        return command().setTxn(txn);
     }
 
     private static List<InternalRaftRequest.Builder> userWithRole(

@@ -4,6 +4,8 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import dev.pharos.formats.internal.Quota;
 import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.mvcc.MvccStore;
+import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.runtime.text.JsonBuilder;
 import dev.pharos.server.diagnostics.CauseAnalysis;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The pages of {@code pharos doctor}. They have the overview's problems, with the details filled in. For the role root,
@@ -101,10 +104,12 @@ final class DoctorPage {
             analysis.findDeniedCalls(isProduction ? Window.HOUR : Window.MINUTE)
                     .forEach(problem -> described.add(describe(problem, Optional.empty())));
         }
+        List<Quota> quotas = request.sources().usage().quotas().stream()
+                .map(TenantQuotas.QuotaUsage::quota)
+                .toList();
+        findOvercommitments(request, cluster, quotas)
+                .forEach(problem -> described.add(describe(problem, Optional.empty())));
         if (isProduction) {
-            List<Quota> quotas = request.sources().usage().quotas().stream()
-                    .map(TenantQuotas.QuotaUsage::quota)
-                    .toList();
             ProductionRules.check(cluster, request.monitor().statuses(), quotas)
                     .forEach(finding -> described.add(new JsonBuilder()
                             .with("code", finding.code())
@@ -114,6 +119,31 @@ final class DoctorPage {
                             .with("command", finding.command())));
         }
         return described;
+    }
+
+    /** The history does not count, because members shorten it when the space is needed. */
+    private static List<ClusterProblem> findOvercommitments(
+            PageRequest request, ClusterSnapshot cluster, List<Quota> quotas) throws InterruptedException {
+        MemberContext member = request.member();
+        MvccStore store = member.store();
+        long storeBytes = ClusterRules.currentReports(cluster, request.monitor().statuses()).values().stream()
+                .mapToLong(report -> report.storage().quota())
+                .filter(quota -> quota > 0)
+                .min()
+                .orElse(0);
+        long keyMemory = store.indexBytes()
+                - store.deletedKeyBytes()
+                + member.applied().leases().heapBytes();
+        return Stream.of(
+                        ClusterRules.findOvercommitment(
+                                Quota.Limit.BYTES, quotas, store.usedBytes() - store.historyBytes(), storeBytes),
+                        ClusterRules.findOvercommitment(
+                                Quota.Limit.KEY_MEMORY,
+                                quotas,
+                                keyMemory,
+                                member.limits().smallest().keyBytes()))
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** Returns the memory plan of this member, with its current use. */

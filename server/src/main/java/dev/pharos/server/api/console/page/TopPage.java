@@ -130,8 +130,7 @@ final class TopPage {
 
     private static Optional<String> findWarning(Quota quota, AuthState auth) {
         String name = quota.subject().name().toUtf8();
-        boolean limitsStore =
-                quota.limits().containsKey(Quota.Limit.BYTES) || quota.limits().containsKey(Quota.Limit.KEYS);
+        boolean limitsStore = quota.limitsStore();
         return Optional.ofNullable(
                 switch (quota.subject().kind()) {
                     case PREFIX -> name.endsWith("*") ? "the * is part of the prefix, not a wildcard" : null;

@@ -437,6 +437,7 @@ export default {
   'Watches': '监听',
   'Live': '当前数据',
   'Quotas': '配额',
+  'Key memory': '键内存',
   'Writes/s': '每秒写入次数',
   'Bytes/s': '每秒写入量',
   'No quotas are set': '尚未设置任何配额',
@@ -476,6 +477,10 @@ export default {
   'The store of {member} grew by {kilobytes} KiB in the last minute': '{member} 的存储在一分钟内增长了 {kilobytes} KiB',
   'At this rate, less than an hour of history fits into the store. Stop or limit the responsible client:':
     '按此速度，存储只能容纳不到一小时的历史。请停止或限制大量写入的客户端：',
+  'Current keys fill {percent}% of the store, and the quotas together allow {allowed}%': '现有的键已占用存储的 {percent}%，而各配额合计允许 {allowed}%',
+  'The applications can fill the store without exceeding their quotas. Lower the limits for bytes, or increase quota-backend-bytes.': '各应用即使不超出配额，也可能写满存储。请降低字节数上限，或增大 quota-backend-bytes。',
+  'Keys and leases use {percent}% of their memory, and the quotas together allow {allowed}%': '键和租约已占用其内存的 {percent}%，而各配额合计允许 {allowed}%',
+  'The applications can fill that memory without exceeding their quotas. Lower the limits for key memory, or increase PHAROS_HEAP.': '各应用即使不超出配额，也可能占满这部分内存。请降低键内存上限，或增大 PHAROS_HEAP。',
   'The history reaches back only {seconds} seconds; the heaviest writer is {writer}':
     '历史仅保留最近 {seconds} 秒；写入最多的是 {writer}',
   'Writes continue, but older changes cannot be undone. To keep more history, limit that writer with a quota, or increase the setting that the members name in their logs.':

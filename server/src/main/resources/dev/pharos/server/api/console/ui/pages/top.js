@@ -37,6 +37,7 @@ function Quotas({ quotas }) {
       [t('Name'), quota => html`${quota.kind} <span class="mono">${quota.name}</span><small>${quota.warning}</small>`, 'wide'],
       column('bytes', t('Live'), formatSize),
       column('keys', t('Keys'), formatNumber),
+      column('key-memory', t('Key memory'), formatSize),
       column('leases', t('Leases'), formatNumber),
       column('watches', t('Watches'), formatNumber),
       column('writes-per-second', t('Writes/s'), formatNumber),
