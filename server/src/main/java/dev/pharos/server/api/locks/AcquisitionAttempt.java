@@ -1,12 +1,12 @@
 package dev.pharos.server.api.locks;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.LockWaiters;
 import dev.pharos.server.api.locks.LockQueueKeys.QueuedKey;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import io.grpc.SynchronizationContext;
@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * the attempt waits through outages, and notices the expiry of its lease only when the older keys are gone. If it fails
  * or is canceled before its turn, it deletes its key.
  *
+ * <p>That deletion can be late, for example on a member that was paused. Meanwhile the caller may have repeated its
+ * call on another member, and may hold the lock with the same key. An attempt therefore deletes only the version of the
+ * key that it has written, and a repeated call rewrites a key that has had to wait.
+ *
  * <p>Nothing blocks. The steps run one at a time in a synchronization context, on the threads that deliver the
  * responses, so the fields need no lock.
  */
@@ -46,7 +50,9 @@ final class AcquisitionAttempt {
     /** The caller is charged for its value until the outcome completes, so the outcome waits for this stage. */
     private CompletionStage<?> enqueuing = CompletableFuture.completedFuture(null);
 
-    private @Nullable QueuedKey queuedKey;
+    /** Deletes what this attempt has written; null until it has to wait. */
+    private @Nullable TxnRequest cleanup;
+
     private @Nullable CompletableFuture<ResponseHeader> wait;
 
     /** What happens to the value of a key that the lease has enqueued before. */
@@ -106,43 +112,65 @@ final class AcquisitionAttempt {
     }
 
     private void onEnqueued(Enqueued enqueued, ByteString key, TxnResponse response) {
-        KeyValue existing = response.getSucceeded()
-                ? KeyValue.getDefaultInstance()
-                : response.getResponses(0).getResponseRange().getKvs(0);
-        QueuedKey own = new QueuedKey(
-                key, response.getSucceeded() ? response.getHeader().getRevision() : existing.getCreateRevision());
-        if (done) {
-            if (response.getSucceeded()) {
-                deleteKey(own);
-            }
+        RangeResponse queue = response.getResponses(1).getResponseRange();
+        if (response.getSucceeded()) {
+            long revision = response.getHeader().getRevision();
+            onWritten(enqueued, new QueuedKey(key, revision), revision, queue.getCount() == 1 && !done);
             return;
         }
-        queuedKey = own;
-        RangeResponse queue = response.getResponses(1).getResponseRange();
-        boolean isFirst = response.getSucceeded()
-                ? queue.getCount() == 1
-                : queue.getKvs(0).getCreateRevision() == own.createRevision();
-        Runnable next = isFirst
-                ? () -> succeed(new Acquired(own, enqueued.lease(), enqueued.header(), enqueued.header()))
-                : () -> awaitTurn(enqueued, own);
-        boolean needsUpdate = !response.getSucceeded()
-                && entry.existingValue() == ExistingValue.REPLACE
-                && !existing.getValue().equals(entry.value());
-        if (needsUpdate) {
-            replaceValue(own, enqueued.lease(), next);
+        if (done) {
+            return;
+        }
+        KeyValue existing = response.getResponses(0).getResponseRange().getKvs(0);
+        QueuedKey own = new QueuedKey(key, existing.getCreateRevision());
+        boolean isFirst = queue.getKvs(0).getCreateRevision() == own.createRevision();
+        ByteString value = entry.existingValue() == ExistingValue.REPLACE ? entry.value() : existing.getValue();
+        if (!isFirst || !value.equals(existing.getValue())) {
+            rewrite(enqueued, own, value, isFirst);
+            return;
+        }
+        // As in etcd, repeating a call that did not wait changes nothing. The revision may have been compacted.
+        onResult(
+                store.range(entry.keys().countRequest(own.createRevision()))
+                        .handle((then, failure) -> failure == null && then.getCount() == 1),
+                wasFirst -> {
+                    if (wasFirst) {
+                        acquireAtOnce(enqueued, own);
+                    } else {
+                        rewrite(enqueued, own, value, true);
+                    }
+                });
+    }
+
+    private void rewrite(Enqueued enqueued, QueuedKey own, ByteString value, boolean isFirst) {
+        store.txn(own.updateRequest(value, enqueued.lease()))
+                .whenComplete((response, failure) -> syncContext.execute(() -> {
+                    if (failure != null) {
+                        fail(failure);
+                    } else if (response.getSucceeded()) {
+                        onWritten(enqueued, own, response.getHeader().getRevision(), isFirst);
+                    } else if (!done) {
+                        enqueue(enqueued.lease());
+                    }
+                }));
+    }
+
+    /** Continues with a key that this attempt has written at a revision, even if it has been canceled meanwhile. */
+    private void onWritten(Enqueued enqueued, QueuedKey own, long revision, boolean holdsLock) {
+        if (holdsLock) {
+            acquireAtOnce(enqueued, own);
+        } else if (done) {
+            deleteKey(own.deleteIfWrittenAt(revision));
         } else {
-            next.run();
+            cleanup = own.deleteIfWrittenAt(revision);
+            awaitTurn(enqueued, own);
         }
     }
 
-    private void replaceValue(QueuedKey own, long lease, Runnable next) {
-        onResult(store.txn(own.updateRequest(entry.value(), lease)), response -> {
-            if (response.getSucceeded()) {
-                next.run();
-            } else {
-                fail(new RequestRejectedException(EtcdError.ELECTION_NOT_LEADER));
-            }
-        });
+    private void acquireAtOnce(Enqueued enqueued, QueuedKey own) {
+        if (!done) {
+            succeed(new Acquired(own, enqueued.lease(), enqueued.header(), enqueued.header()));
+        }
     }
 
     private void awaitTurn(Enqueued enqueued, QueuedKey own) {
@@ -163,17 +191,17 @@ final class AcquisitionAttempt {
         if (wait != null) {
             wait.cancel(false);
         }
-        if (queuedKey == null) {
+        if (cleanup == null) {
             enqueuing.whenComplete((enqueued, ignored) -> outcome.completeExceptionally(failure));
         } else {
-            deleteKey(queuedKey).whenComplete((deleted, ignored) -> outcome.completeExceptionally(failure));
+            deleteKey(cleanup).whenComplete((deleted, ignored) -> outcome.completeExceptionally(failure));
         }
     }
 
     /** Deletes the key. If that fails, the key disappears when its lease expires. */
-    private CompletionStage<?> deleteKey(QueuedKey own) {
+    private CompletionStage<?> deleteKey(TxnRequest deletion) {
         try {
-            return store.txn(own.deleteRequest());
+            return store.txn(deletion);
         } catch (RuntimeException failure) {
             return CompletableFuture.failedFuture(failure);
         }

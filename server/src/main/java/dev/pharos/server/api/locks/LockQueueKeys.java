@@ -41,6 +41,11 @@ record LockQueueKeys(ByteString name) {
                 .setRangeEnd(range.rangeEnd().toByteString());
     }
 
+    /** Counts the keys at a revision, or the current ones for 0. */
+    RangeRequest countRequest(long revision) {
+        return queueRequest().setCountOnly(true).setRevision(revision).build();
+    }
+
     RangeRequest oldestKeyRequest() {
         return queueRequest()
                 .setSortTarget(RangeRequest.SortTarget.CREATE)
@@ -57,7 +62,7 @@ record LockQueueKeys(ByteString name) {
         return TxnRequest.newBuilder()
                 .addCompare(compareCreateRevision(key, 0))
                 .addSuccess(put(key, value, lease))
-                .addSuccess(toOperation(queueRequest().setCountOnly(true).build()))
+                .addSuccess(toOperation(countRequest(0)))
                 .addFailure(toOperation(RangeRequest.newBuilder().setKey(key).build()))
                 .addFailure(toOperation(oldestKeyRequest()))
                 .build();
@@ -89,6 +94,16 @@ record LockQueueKeys(ByteString name) {
             return TxnRequest.newBuilder()
                     .addCompare(compareCreateRevision(key, createRevision))
                     .addSuccess(delete)
+                    .build();
+        }
+
+        /** Deletes the key unless it has been written again since a revision. */
+        TxnRequest deleteIfWrittenAt(long revision) {
+            return deleteRequest().toBuilder()
+                    .addCompare(Compare.newBuilder()
+                            .setKey(key)
+                            .setTarget(Compare.CompareTarget.MOD)
+                            .setModRevision(revision))
                     .build();
         }
     }

@@ -75,6 +75,13 @@ final class ControlledKvClient implements LocalKvClient {
         }
     }
 
+    /** Keeps the pending responses from arriving until the result is run. */
+    Runnable holdResponses() {
+        List<Runnable> held = List.copyOf(responses);
+        responses.clear();
+        return () -> responses.addAll(held);
+    }
+
     /** Runs one randomly chosen step; returns false if there is none. */
     boolean step(Random random) {
         watches.removeIf(watch -> watch.closed);

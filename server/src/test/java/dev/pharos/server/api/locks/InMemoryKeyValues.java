@@ -17,7 +17,9 @@ import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,10 +114,26 @@ final class InMemoryKeyValues {
                 .toList();
     }
 
+    private Collection<KeyValue> pairsAt(long at) {
+        if (at == 0) {
+            return pairs.values();
+        }
+        if (compactRevision > 0) {
+            throw new RequestRejectedException(EtcdError.COMPACTED);
+        }
+        Map<ByteString, KeyValue> then = new HashMap<>();
+        history.headMap(at, true).values().stream()
+                .flatMap(List::stream)
+                .map(Event::getKv)
+                .forEach(
+                        pair -> then.compute(pair.getKey(), (key, old) -> pair.getCreateRevision() == 0 ? null : pair));
+        return then.values();
+    }
+
     RangeResponse range(RangeRequest request) {
         KeyRange range = KeyRange.from(request.getKey(), request.getRangeEnd());
         Comparator<KeyValue> order = Comparator.comparingLong(KeyValue::getCreateRevision);
-        List<KeyValue> matches = pairs.values().stream()
+        List<KeyValue> matches = pairsAt(request.getRevision()).stream()
                 .filter(pair -> range.contains(Bytes.fromByteString(pair.getKey())))
                 .filter(pair -> request.getMaxCreateRevision() == 0
                         || pair.getCreateRevision() <= request.getMaxCreateRevision())
@@ -150,7 +168,10 @@ final class InMemoryKeyValues {
             throw new RequestRejectedException(EtcdError.EMPTY_KEY);
         }
         KeyValue pair = pairs.get(Bytes.fromByteString(compare.getKey()));
-        return (pair == null ? 0 : pair.getCreateRevision()) == compare.getCreateRevision();
+        KeyValue found = pair == null ? KeyValue.getDefaultInstance() : pair;
+        return compare.getTarget() == Compare.CompareTarget.MOD
+                ? found.getModRevision() == compare.getModRevision()
+                : found.getCreateRevision() == compare.getCreateRevision();
     }
 
     private ResponseOp execute(RequestOp op, List<Event> events) {

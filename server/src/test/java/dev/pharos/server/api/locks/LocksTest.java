@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LocksTest {
@@ -172,6 +173,44 @@ class LocksTest {
         store.runRequests();
         again.cancel();
         failure(again);
+        assertThat(pairs.keys()).containsExactly("door/1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void a_late_cancellation_does_not_take_the_lock_from_a_repeated_request(boolean isReleased, boolean isCompacted) {
+        held(lock("door", 1));
+        // The member of this request is paused, and notices nothing but the cancellation.
+        CancellableResult<LockResponse> paused = lock("door", 2);
+        store.runRequests();
+        Runnable resume = store.holdResponses();
+        if (isReleased) {
+            pairs.delete("door/1");
+        }
+        if (isCompacted) {
+            pairs.compact();
+        }
+        CancellableResult<LockResponse> repeated = lock("door", 2);
+        store.runAll();
+        pairs.delete("door/1");
+        held(repeated);
+
+        paused.cancel();
+        resume.run();
+        failure(paused);
+
+        assertThat(pairs.keys()).containsExactly("door/2");
+    }
+
+    @Test
+    void canceling_a_request_and_its_repetition_leaves_no_key() {
+        held(lock("door", 1));
+        List<CancellableResult<LockResponse>> requests = List.of(lock("door", 2), lock("door", 2));
+        requests.forEach(this::waits);
+
+        requests.forEach(CancellableResult::cancel);
+        requests.forEach(this::failure);
+
         assertThat(pairs.keys()).containsExactly("door/1");
     }
 
