@@ -1,5 +1,6 @@
 package dev.pharos.server.diagnostics;
 
+import dev.pharos.formats.internal.ApplicationKeys;
 import dev.pharos.formats.internal.Quota;
 import dev.pharos.formats.registry.DiscoveryKeys;
 import dev.pharos.formats.registry.SiteKeys;
@@ -123,13 +124,17 @@ public final class CauseAnalysis {
                         && quota.limits().containsKey(Quota.Limit.LEASES));
     }
 
-    /** The watchers of a hot key are not its writers, and limiting the registry would stop registrations and drains. */
+    /**
+     * The watchers of a hot key are not its writers, and limiting the registry would stop registrations and drains. A
+     * limit for the prefix of all applications would stop the innocent ones too.
+     */
     private boolean canBeLimited(Suspect suspect, Cause cause) {
         String name = suspect.name();
         return switch (suspect.kind()) {
             case "user" -> !name.equals("root") && cause.measure() != Measure.WATCHES;
             case "prefix" ->
                 !name.contains("%")
+                        && !name.equals(ApplicationKeys.APPS)
                         && Stream.of(registryPrefix, DiscoveryKeys.defaults().root(), SiteKeys.COPIES)
                                 .noneMatch(reserved -> name.startsWith(reserved) || reserved.startsWith(name));
             default -> cause.measure() == Measure.UNUSED_LEASES && !hasUsers;
