@@ -41,10 +41,10 @@ public final class LeaseOperations {
     /** The objects for a lease in a list, while they are sorted and until they have been sent. */
     private static final long BYTES_PER_LISTED_LEASE = 96;
 
-    private final KvOperations kv;
     /** Renewals take turns like one more tenant, so they never wait behind the backlog of other reads. */
     private static final Tenant RENEWALS = new Tenant(Tenant.Kind.ADDRESS, "renewals");
 
+    private final KvOperations kv;
     private final MemberContext member;
     private final LeaseStore leases;
     private final LeaseRenewals renewals;
