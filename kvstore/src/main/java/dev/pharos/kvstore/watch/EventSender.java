@@ -29,6 +29,8 @@ final class EventSender {
     private final EventFeed feed;
     private final WatchHubOptions options;
 
+    private @Nullable WatchedRange lastRange;
+    private @Nullable Slice lastSlice;
     private @Nullable Query lastQuery;
     private @Nullable Selection lastSelection;
     private long work;
@@ -69,14 +71,19 @@ final class EventSender {
     /** Finds the events of a watcher's range. */
     Slice sliceOf(EventSpan span, Watcher watcher) {
         work += (long) ITEM_WORK * (span.isSorted() ? 1 : span.events().size());
-        return span.sliceOf(watcher.range.range());
+        if (lastSlice == null || lastSlice.span() != span || lastRange != watcher.range) {
+            lastSlice = span.sliceOf(watcher.range.range());
+            lastRange = watcher.range;
+        }
+        return lastSlice;
     }
 
     /** Selects what the watcher gets of a slice, whose span must contain the watcher's position. */
     Selection select(Watcher watcher, Slice slice) {
         Query query = new Query(slice, watcher.position(), watcher.selector(), feed.history.compactRevision());
         if (lastSelection == null || !query.equals(lastQuery)) {
-            forgetSelection();
+            // Frees the old encoding before the new one is allocated.
+            lastSelection = null;
             work += (long) ITEM_WORK * slice.size();
             lastSelection = new Selector(watcher, slice, query.compactRevision()).select();
             lastQuery = query;
@@ -86,6 +93,8 @@ final class EventSender {
 
     /** Frees the last encoding. Call it also when more previous pairs have become known. */
     void forgetSelection() {
+        lastRange = null;
+        lastSlice = null;
         lastQuery = null;
         lastSelection = null;
     }

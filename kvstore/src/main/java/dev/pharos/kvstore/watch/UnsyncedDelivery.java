@@ -34,6 +34,9 @@ final class UnsyncedDelivery {
     /** The work of one tenant before the next one gets its turn. The hub then also looks for new events. */
     static final long TURN_WORK = 1024L * EventSender.RESPONSE_WORK;
 
+    /** The work for one stream before the next one. Its responses then go to the connection in one write. */
+    private static final long STREAM_WORK = 128L * EventSender.RESPONSE_WORK;
+
     /** How many reads of the history may be in progress: one for each lane. */
     static final int CONCURRENT_READS = 2;
 
@@ -143,20 +146,25 @@ final class UnsyncedDelivery {
         return work;
     }
 
-    /** Serves the next watcher of a stream that was taken from a queue, and puts the stream where it now belongs. */
+    /** Serves the next watchers of a stream that was taken from a queue, and puts the stream where it now belongs. */
     private void serve(WatchStreamState stream) {
         stream.queued = false;
-        if (stream.closed || !stream.canSend()) {
-            return;
-        }
-        Watcher watcher = stream.nextUnsynced();
-        if (watcher != null && !tryServe(watcher)) {
-            stream.queued = true;
-            laneOf(watcher, feed.spanAt(watcher.position())).waiting.add(stream);
-        } else if (stream.hasUnsynced()) {
-            enqueue(stream);
-        } else {
-            progress.resume(stream);
+        long limit = sender.work() + STREAM_WORK;
+        while (!stream.closed && stream.canSend()) {
+            Watcher watcher = stream.nextUnsynced();
+            if (watcher == null) {
+                progress.resume(stream);
+                return;
+            }
+            if (sender.work() >= limit) {
+                enqueue(stream);
+                return;
+            }
+            if (!tryServe(watcher)) {
+                stream.queued = true;
+                laneOf(watcher, feed.spanAt(watcher.position())).waiting.add(stream);
+                return;
+            }
         }
     }
 

@@ -4,7 +4,6 @@ import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.watch.WatchHubOptions.WatchStreamOptions;
 import dev.pharos.wire.internal.Tenant;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -13,13 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One client's watch stream: its watchers and the pending responses. Owned by the hub's thread. */
 final class WatchStreamState {
-    /**
-     * Each round serves every unsynced watcher once. Those with similar positions follow each other and share reads.
-     */
-    private static final Comparator<Watcher> SERVING_ORDER = Comparator.<Watcher>comparingLong(watcher -> watcher.round)
-            .thenComparingLong(Watcher::position)
-            .thenComparingLong(watcher -> watcher.id);
-
     final WatchSink sink;
     final WatchStreamOptions options;
 
@@ -33,7 +25,7 @@ final class WatchStreamState {
     final Map<Long, Watcher> watchers = new HashMap<>();
 
     /** The unsynced watchers in the order in which they are served. Their positions must not change meanwhile. */
-    final NavigableSet<Watcher> unsynced = new TreeSet<>(SERVING_ORDER);
+    final NavigableSet<Watcher> unsynced = new TreeSet<>(WatchStreamState::compareTurns);
 
     /** Responses that wait for the connection; at most as many as there are pending requests. */
     private final ArrayDeque<QueuedResponse> responses = new ArrayDeque<>();
@@ -67,6 +59,19 @@ final class WatchStreamState {
 
     /** @param last whether this response completes the request */
     private record QueuedResponse(WatchMessage message, boolean last) {}
+
+    /**
+     * Each round serves every unsynced watcher once. Those with similar positions follow each other and share reads. A
+     * chain of comparators would double the cost of a large fan-out.
+     */
+    private static int compareTurns(Watcher one, Watcher other) {
+        if (one.round != other.round) {
+            return Long.compare(one.round, other.round);
+        }
+        return one.position() != other.position()
+                ? Long.compare(one.position(), other.position())
+                : Long.compare(one.id, other.id);
+    }
 
     /** Returns the next unused watch id. Like in etcd, the counter skips ids in use and never goes back. */
     long nextWatchId() {
@@ -120,8 +125,13 @@ final class WatchStreamState {
     }
 
     void removeUnsynced(Watcher watcher) {
-        round = unsynced.first().round;
-        unsynced.remove(watcher);
+        Watcher first = unsynced.first();
+        round = first.round;
+        if (first == watcher) {
+            unsynced.pollFirst();
+        } else {
+            unsynced.remove(watcher);
+        }
     }
 
     void clear() {
