@@ -199,7 +199,7 @@ public final class ProductionRules {
         addIf(
                 !unlimited.isEmpty(),
                 "quota-missing",
-                "These users can fill the store, because they have no quota for bytes or key memory: "
+                "These users can fill the store or the memory for keys, for which they have no quota: "
                         + unlimited.stream().limit(MAX_LISTED_USERS).collect(Collectors.joining(", "))
                         + (unlimited.size() > MAX_LISTED_USERS ? " and others" : ""),
                 "Applications from pharos apps add have a quota. Set one for each other user:",
