@@ -152,10 +152,7 @@ class SmallHeapTest {
         ServerSettings setting = ServerSettings.in(folder).withJvm("-Xmx100m");
         try (TestServerProcess server = TestServerProcess.start(setting)) {
             fill(setting, 9);
-            assertThat(rangesInJson(setting, 8))
-                    .as(server::describe)
-                    .contains("200")
-                    .isSubsetOf("200", "500 " + TOO_MANY);
+            assertThat(rangesInJson(setting, 8)).as(server::describe).containsOnly("200");
             fill(setting, 60);
             assertThat(rangesInJson(setting, 1))
                     .as(server::describe)
@@ -277,7 +274,9 @@ class SmallHeapTest {
                     return "200";
                 }
                 int message = text.indexOf("etcdserver");
-                return message < 0 ? text : answer.statusCode() + " " + text.substring(message, text.lastIndexOf('"'));
+                return message < 0
+                        ? text
+                        : answer.statusCode() + " " + text.substring(message, text.indexOf('"', message));
             }));
         }
         return answers.stream().map(CompletableFuture::join).toList();
