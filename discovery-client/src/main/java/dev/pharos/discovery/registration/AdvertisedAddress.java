@@ -55,10 +55,14 @@ public record AdvertisedAddress(String host, String reason) {
 
     /** Whether the network is down, so that the address is a loopback address although the registry is elsewhere. */
     boolean isUnusableFor(List<Endpoint> registry) {
-        return isLoopback(host)
-                && registry.stream()
-                        .allMatch(endpoint -> endpoint.path().isEmpty()
-                                && routeTo(endpoint.host(), endpoint.port()).isEmpty());
+        if (!isLoopback(host)) {
+            return false;
+        }
+        boolean hasRoute = registry.stream()
+                .anyMatch(endpoint -> !endpoint.path().isEmpty()
+                        || routeTo(endpoint.host(), endpoint.port()).isPresent());
+        // The network may have come up since this address was detected.
+        return !hasRoute || !isLoopback(detect(registry).host());
     }
 
     /** Whether the host is a loopback address. Doesn't query DNS. */
